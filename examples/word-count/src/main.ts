@@ -25,7 +25,7 @@ const frame = words
   .limit(5);
 const byFrame: Counts = (await frame.collect()).map(({ word, times }) => [word, Number(times)] as const);
 
-const rows = await tutti.sql`
+const rows = await tutti.sparkSql`
   select word, count(*) as times from ${words} group by word order by times desc, word limit ${5}
 `.collect();
 const bySql: Counts = rows.map(({ word, times }) => [String(word), Number(times)] as const);

@@ -18,7 +18,7 @@ import { timeZoneKey } from "./plan/parse/commands/parse-session.ts";
 import { withPosition, type SqlPosition } from "./plan/parse/sql-error.ts";
 import type { QueryInput } from "./plan/parse/syntax-tree.ts";
 import type { Resolved } from "./plan/resolved-plan.ts";
-import { databaseKeyOf, objectKeyOf } from "./warehouse/catalog-objects.ts";
+import { catalogKeyOf, databaseKeyOf, objectKeyOf } from "./warehouse/catalog-objects.ts";
 import { checkCreation } from "./warehouse/create-table.ts";
 import { textFormatOfTable, writeOptionsOf } from "./warehouse/table-formats.ts";
 
@@ -137,7 +137,8 @@ function checkStatement(statement: Statement, { settings, functions, variables }
       else writeOptionsOf(output, settings);
     }
     if (!("name" in part) || typeof part.name !== "object" || deltaPathOf(part.name) !== undefined) continue;
-    if (statement.kind === "use" || statement.kind.endsWith("Database")) databaseKeyOf(part.name);
+    if (statement.kind.endsWith("Catalog")) catalogKeyOf(part.name);
+    else if (statement.kind === "use" || statement.kind.endsWith("Database")) databaseKeyOf(part.name, []);
     else if (part.name.length > 1 || statement.kind === "createTable") objectKeyOf(part.name, []);
   }
 }

@@ -28,7 +28,8 @@ export type { SortKey } from "./rdd/shuffle/sort-order.ts";
 export type { Widen } from "./rdd/widen.ts";
 export type { PartitionedPlans } from "./engine-settings.ts";
 export type { SqlDialect } from "./frame/session/frame-host.ts";
-export type { Catalog, FrameSource, SqlParameters } from "./frame/session/frame-source.ts";
+export type { FrameSource, SqlParameters } from "./frame/session/frame-source.ts";
+export type { Catalog, CatalogColumn, CatalogTable } from "./frame/sql/catalog.ts";
 export type {
   CollectOptions,
   Columns,

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { createContext } from "@tutti/dataset";
@@ -47,4 +47,59 @@ test("SQL changes the rows of a Delta table", async () => {
 
 test("a table of plain files rejects DELETE with the remedy", async () => {
   await expect(run("create table plain (n int); delete from plain")).rejects.toThrow("USING delta");
+  expect(await tutti.sparkSql("describe detail plain").first()).toMatchObject({ format: "parquet", numFiles: null });
+});
+
+test("WITH can precede MERGE, UPDATE and DELETE, but is no target", async () => {
+  const head = "with one as (select 2 id), news as (select id, 9 units from one)";
+  expect(
+    await run(`create table items using delta as values (1, 5), (2, 6), (3, 7) v(id, units);
+      ${head} merge into items using news on items.id = news.id when matched then update set *;
+      ${head} update items set units = units + (select max(units) from news) where id > (table one);
+      ${head} delete from items where exists (select 1 from news where news.id > items.id); table items`),
+  ).toEqual(["2 9", "3 16"]);
+  await expect(run("with items as (select 1) delete from items")).rejects.toThrow("is a query of WITH");
+});
+
+test("RESTORE brings back rows, columns and properties, and the history lists it", async () => {
+  await run(`create table lake.default.t using delta tblproperties (tier = 'old') as select 1 id;
+    create or replace table lake.default.t using delta partitioned by (b) tblproperties (tier = 'new') as select 2 a, 3 b`);
+  expect(await tutti.sparkSql`restore table lake.default.t to version as of ${0}`.first()).toMatchObject({
+    num_of_files_after_restore: 1n,
+    num_removed_files: 1n,
+    num_restored_files: 1n,
+  });
+  expect(await run("insert into lake.default.t values (4); table lake.default.t")).toEqual(["1", "4"]);
+  expect(await run("show tblproperties lake.default.t")).toEqual(["tier old"]);
+  const history = await tutti.sparkSql("describe history lake.default.t limit 3").collect();
+  expect(history).toMatchObject([
+    { version: 3n, operation: "WRITE" },
+    { version: 2n, operation: "RESTORE", readVersion: 1n },
+    { version: 1n, operation: "CREATE OR REPLACE TABLE AS SELECT" },
+  ]);
+  expect(await tutti.sparkSql("describe detail lake.default.t").first()).toMatchObject({
+    name: "lake.default.t",
+    numFiles: 2n,
+    partitionColumns: [],
+    lastModified: history[0]?.["timestamp"],
+  });
+});
+
+test("a rejected restore changes no file", async () => {
+  await run(`create table kept using delta as select 1 id; insert overwrite kept values (2);
+    alter table kept set tblproperties (delta.appendOnly = true)`);
+  const table = deltaTable(`${directory}/kept`);
+  const expectRejected = async (message: string): Promise<void> => {
+    const before = readdirSync(table.name, { recursive: true });
+    await expect(table.restore(tutti, { version: 0 })).rejects.toThrow(message);
+    expect(readdirSync(table.name, { recursive: true })).toEqual(before);
+  };
+  await expectRejected("only appends");
+  await table.vacuum(tutti, { retentionHours: 0, enforceRetentionDuration: false });
+  await expectRejected("as after a vacuum");
+  expect(await run("restore kept version as of 2")).toEqual([]);
+  await expect(run("restore kept timestamp as of '2999-01-01'")).rejects.toThrow("no commit to undo");
+  expect(await table.history()).toHaveLength(3);
+  await expect(table.restore(tutti, {})).rejects.toThrow("either version or timestamp");
+  await expect(async () => tutti.sparkSql`restore kept version as of ${null}`).rejects.toThrow("non-negative integer");
 });

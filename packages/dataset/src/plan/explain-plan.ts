@@ -26,7 +26,7 @@ function describe(plan: ResolvedPlan): string {
     case "sql":
       return `Sql (${names(plan)})`;
     case "kept":
-      return `Kept (${names(plan)})`;
+      return `${plan.recursion ? `Recursion ${plan.attachment}` : "Kept"} (${names(plan)})`;
     case "input":
       return `Input ${plan.name} (${names(plan)})`;
     case "project":

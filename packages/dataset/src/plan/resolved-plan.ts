@@ -76,6 +76,11 @@ export type ResolvedPlanShape =
       readonly input: ResolvedPlan;
       /** True for rows that depend on the state of a stream. Its input is empty, so its rows are lost once they are released. */
       readonly isState?: boolean;
+      /**
+       * Set for a query of `WITH RECURSIVE`, which each reader computes anew. The attachment is its name. The input is the union of its
+       * anchor and its step, in which a leaf of the kind `input` stands for the previous level.
+       */
+      readonly recursion?: { readonly levelsMax: number | undefined };
     }
   /** The output of another stage, by the name that a fragment uses for it, or a table of a stream. */
   | { readonly kind: "input"; readonly name: string }

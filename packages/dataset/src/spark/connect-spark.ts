@@ -227,7 +227,7 @@ function createSpark(
       readsFiles: true,
       writesFiles: sqlWritesFiles === true,
       settings: new Map(Object.entries({ ...settings, [timeZoneKey]: timeZone })),
-      openRunner: async (own) => createSparkRunner(session, own),
+      openRunner: async (own) => createSparkRunner(session, own, version),
     },
     startStream: async (own, ...call) =>
       (await import("./streams/start-stream.ts")).startStream({ spark: session, queries, frames: own }, ...call),
@@ -247,7 +247,7 @@ function createSpark(
     table: <F>(name: string, schema?: Struct<unknown>): F => {
       if (typeof name !== "string" || name === "")
         throw new DatasetError("invalid-argument", `table: the name must be a non-empty string, got ${shorten(name)}`);
-      if (source.catalog.tableExists(name)) return source.table(name) as F;
+      if (host.host.sql.views.has(name.toLowerCase())) return source.table(name) as F;
       return external<F>({ paths: [name], options: {} }, schema);
     },
     load: <F>(format: string, paths: string | readonly string[], given?: SourceReadOptions<Row>): F => {

@@ -131,6 +131,8 @@ export class SparkQueries {
         return scanRelation(source, { fields: leaf.schema, names });
       }
       case "kept": {
+        if (leaf.recursion !== undefined)
+          throw new DatasetError("invalid-plan", "on Spark, this use of WITH RECURSIVE requires cache() on its frame");
         const relationId = this.checkpoints.get(leaf.attachment);
         if (relationId === undefined)
           throw new DatasetError("invalid-plan", "the query uses a cached frame of another context");

@@ -18,7 +18,7 @@ import type { SparkSession } from "./session.ts";
 import type { ConfigRequest_OperationSchema, ConfigResponse } from "./wire/base_pb.js";
 
 /** Sends the commands of Spark SQL to the cluster, with the views, variables and functions of the program that they use. */
-export function createSparkRunner(spark: SparkSession, session: FrameSession): CommandRunner {
+export function createSparkRunner(spark: SparkSession, session: FrameSession, version: string): CommandRunner {
   const send: Send = async (text, scope, views = []) => {
     const node = session.node({
       kind: "sql",
@@ -34,7 +34,7 @@ export function createSparkRunner(spark: SparkSession, session: FrameSession): C
   ): Promise<ConfigResponse> =>
     spark.call((fields) => spark.client.config({ ...fields, operation: { opType } }), scope.signal);
   return {
-    run: (command, call) => runOnSpark(command, { ...call, session, send }),
+    run: (command, call) => runOnSpark(command, { ...call, session, send, version }),
     async currentDatabase(scope) {
       const [[catalog, database] = []] = await firstRows(
         session,
@@ -43,15 +43,15 @@ export function createSparkRunner(spark: SparkSession, session: FrameSession): C
       );
       return [catalog as string, ...partsOfName(database as string)];
     },
-    async use(name, scope) {
-      await send(`USE ${sparkNameText(name)}`, scope);
+    async use({ kind, name }, { scope }) {
+      await send(`${kind === "use" ? "USE" : "SET CATALOG"} ${sparkNameText(name)}`, scope);
       return [];
     },
     async set(key, value, scope) {
       // Other settings can load classes or name places to write to.
       if (
         !session.host.sql.access.writesFiles &&
-        !/^spark\.sql\.(session\.timeZone$|shuffle\.|adaptive\.|autoBroadcast|variable\.)/.test(key)
+        !/^spark\.sql\.(session\.timeZone$|shuffle\.|adaptive\.|autoBroadcast|cteRecursion|variable\.)/.test(key)
       )
         throw readOnlyError(true);
       await configure(
@@ -70,6 +70,8 @@ type Send = (text: string | SqlText, scope: QueryScope, views?: CommandCall["vie
 interface SparkCall extends CommandCall {
   readonly session: FrameSession;
   readonly send: Send;
+  /** The release of Spark on the cluster. */
+  readonly version: string;
 }
 
 async function runOnSpark(command: ReadingCommand | WritingCommand, call: SparkCall): Promise<PlanNode | undefined> {
@@ -96,7 +98,8 @@ async function runOnSpark(command: ReadingCommand | WritingCommand, call: SparkC
     await send(`DECLARE OR REPLACE ${sparkNameText([name])} ${sparkTypeText(value.type)}`, scope);
     await send({ parts: [`SET VAR ${sparkNameText([name])} = (SELECT * FROM `, ")"], holes: [rows] }, scope);
   }
-  if (queries.length > 0 && (functions.length > 0 || hasOwnSyntax)) {
+  const isTooNew = [...text.releases].some((one) => one.localeCompare(call.version, "en", { numeric: true }) > 0);
+  if (queries.length > 0 && (functions.length > 0 || hasOwnSyntax || isTooNew)) {
     // The cluster gets these queries as plans.
     for (const { head, query } of queries) {
       const plan: PlanNode = { kind: "sparkSql", ...linked, query };

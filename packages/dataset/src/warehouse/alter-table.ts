@@ -9,7 +9,14 @@ import { checkDistinct } from "../plan/column-names.ts";
 import type { Alteration, CommandOf, Name, PartitionSpec, Properties } from "../plan/parse/commands/command-tree.ts";
 import { takeProperty } from "../plan/parse/commands/parse-clauses.ts";
 import { columnNamed } from "../plan/sql/assign-columns.ts";
-import { databaseOfKey, nameOfKey, objectKeyOf, type StoredTable, type StoredView } from "./catalog-objects.ts";
+import {
+  databaseOfKey,
+  nameOfKey,
+  namespaceOfKey,
+  objectKeyOf,
+  type StoredTable,
+  type StoredView,
+} from "./catalog-objects.ts";
 import { checkTableColumns, checkUnused } from "./create-table.ts";
 import { emptyRows, openDeltaToWrite, setDeltaProperties, writeDelta, writeToDelta } from "./delta-tables.ts";
 import { findRelation } from "./describe.ts";
@@ -67,7 +74,7 @@ async function alterDelta(job: TextJob, table: StoredTable, change: Alteration):
     const columns = [...table.columns, ...change.columns];
     checkDistinct(columns.map(({ name }) => name));
     await writeToDelta(job, await emptyRows(job, columns), {
-      sink: await openDeltaToWrite(job, table, { mergeSchema: true }),
+      sink: await openDeltaToWrite(job, table, { mergeSchema: true, operation: "ADD COLUMNS" }),
       mode: "append",
       partitionBy: [],
     });
@@ -87,7 +94,7 @@ async function rename(
   object: StoredTable | StoredView,
   to: Name,
 ): Promise<void> {
-  const target = objectKeyOf(to, [databaseOfKey(key)]);
+  const target = objectKeyOf(to, namespaceOfKey(key));
   const [database, other] = [await catalog.require(databaseOfKey(target), "database"), await catalog.get(target)];
   if (other !== undefined) throw alreadyExists(target, other);
   await catalog.put(key, undefined);

@@ -56,7 +56,10 @@ export interface StoredFunction extends StoredText {
 
 export type CatalogObject = StoredDatabase | StoredTable | StoredView | StoredFunction;
 
-/** An object in the log of the catalog. Keys are `database`, `database.table` and `database.function()`. */
+/**
+ * An object in the log of the catalog. Keys are `database`, `database.table` and `database.function()`. Outside of `spark_catalog` they start
+ * with `catalog.`, and that of a database ends with a dot, so that it differs from that of a table.
+ */
 export interface CatalogEntry {
   readonly kind: CatalogObject["kind"];
   /** The name of the file with the object. It never changes. */
@@ -70,14 +73,13 @@ export interface CatalogEntry {
 export const catalogName = "spark_catalog";
 export const defaultDatabase = "default";
 
-/** Returns the key of a table or a view. undefined: the name belongs to another catalog. */
+/** Returns the key of a table or a view. `current` is empty, or a catalog and a database. undefined: the name is invalid. */
 export function findKey(name: Name, current: Name): string | undefined {
-  const [own = "", database = current.at(-1) ?? defaultDatabase, catalog = catalogName, more] = name
+  const [own = "", database = current[1] ?? defaultDatabase, catalog = current[0] ?? catalogName, more] = name
     .map((part) => part.toLowerCase())
     .toReversed();
-  return catalog === catalogName && more === undefined && isValid(database) && isValid(own)
-    ? `${database}.${own}`
-    : undefined;
+  if (more !== undefined || ![catalog.replaceAll("-", "_"), database, own].every(isValid)) return undefined;
+  return catalog === catalogName ? `${database}.${own}` : `${catalog}.${database}.${own}`;
 }
 
 export function objectKeyOf(name: Name, current: Name): string {
@@ -86,18 +88,49 @@ export function objectKeyOf(name: Name, current: Name): string {
   throw invalidName(name);
 }
 
-export function databaseKeyOf(name: Name): string {
-  const key = findKey([...name, "any"], []);
+export function databaseKeyOf(name: Name, current: Name): string {
+  const key = findKey([...name, "any"], current);
   if (key !== undefined) return databaseOfKey(key);
   throw invalidName(name);
 }
 
+/** Returns the key of the default database of a catalog, which also stands for the catalog. */
+export function catalogKeyOf(name: Name): string {
+  const key = findKey([...name, defaultDatabase, "any"], []);
+  if (key !== undefined) return databaseOfKey(key);
+  throw invalidName(name);
+}
+
+/** Returns the catalog and the database of any key. */
+export function namespaceOfKey(key: string): readonly [catalog: string, database: string] {
+  const [first = "", second = "", third] = key.split(".");
+  return third === undefined ? [catalogName, first] : [first, second];
+}
+
 export function databaseOfKey(key: string): string {
-  return key.slice(0, key.indexOf("."));
+  const [catalog, database] = namespaceOfKey(key);
+  return catalog === catalogName ? database : `${catalog}.${database}.`;
 }
 
 export function nameOfKey(key: string): string {
-  return key.slice(key.indexOf(".") + 1).replace("()", "");
+  return key.slice(key.lastIndexOf(".") + 1).replace("()", "");
+}
+
+export function fullNameOfKey(key: string): string {
+  return [...namespaceOfKey(key), nameOfKey(key)].join(".");
+}
+
+/** Returns a key as messages show it. */
+export function keyText(key: string): string {
+  return key.replace(/\.$/, "");
+}
+
+/** Returns the database that each catalog has from its first use. undefined: the key is that of another object. */
+export function implicitDatabase(key: string): StoredDatabase | undefined {
+  const [catalog, database] = namespaceOfKey(key);
+  if (database !== defaultDatabase || key !== databaseOfKey(key)) return undefined;
+  const location = catalog === catalogName ? "" : `${catalog}.catalog`;
+  return { kind: "database", location, properties: { comment: "default database" } };
 }
 
 /** Names become directories. */
@@ -107,7 +140,7 @@ function isValid(part: string): boolean {
 
 function invalidName(name: Name): DatasetError {
   const rule = name.every(isValid)
-    ? `the catalog ${name[0]} is not supported; the only one is ${catalogName}`
+    ? "the name has too many parts; that of a table is at most catalog.database.table"
     : "a name must have 1 to 128 ASCII letters, digits and underscores";
   return new DatasetError("invalid-argument", `${JSON.stringify(name.join("."))}: ${rule}`);
 }

@@ -86,7 +86,7 @@ export function checkCreation({ format, ifExists, properties, location }: Creati
   if (ifExists === "replace" && !isDelta(table))
     throw new DatasetError(
       "invalid-argument",
-      "CREATE OR REPLACE TABLE is not supported without USING delta, as in Spark; use DROP TABLE IF EXISTS first",
+      "CREATE OR REPLACE TABLE is not supported without USING delta, as in Spark; for a script from Databricks, SET spark.sql.sources.default=delta; or use DROP TABLE IF EXISTS first",
     );
   readerOfTable(table);
 }
@@ -396,6 +396,7 @@ async function createDelta(
     );
   const mode = ({ replace: "overwrite", keep: "ignore", fail: "errorIfExists" } as const)[ifExists];
   const sink = await openDeltaToWrite(job, table, {
+    operation: `CREATE${ifExists === "replace" ? " OR REPLACE" : ""} TABLE${rows === undefined ? "" : " AS SELECT"}`,
     overwriteSchema: mode === "overwrite",
     initialProperties: deltaPropertiesOf(properties),
   });

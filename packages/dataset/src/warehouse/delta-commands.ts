@@ -7,18 +7,28 @@ import { checkDistinct } from "../plan/column-names.ts";
 import { longType } from "../plan/data-type.ts";
 import type { Expression } from "../plan/expression.ts";
 import type { Assignments, DeltaCommand, MergeClause } from "../plan/parse/commands/command-tree.ts";
+import type { TimeTravel } from "../plan/parse/syntax-tree.ts";
 import type { PlanNode } from "../plan/plan-node.ts";
 import { isSameName } from "../plan/sql/column-scope.ts";
 import { nameOfKey } from "./catalog-objects.ts";
-import { findTarget, needsDelta, openDeltaToWrite, queryOptionsOf } from "./delta-tables.ts";
+import {
+  deltaPropertiesOf,
+  findTarget,
+  needsDelta,
+  openDeltaToWrite,
+  queryOptionsOf,
+  versionOptionsOf,
+  type Target,
+} from "./delta-tables.ts";
 import { isDelta } from "./read-table.ts";
 import { planInJob, type TextJob } from "./warehouse.ts";
 
-/** Runs `MERGE`, `UPDATE`, `DELETE`, `OPTIMIZE` or `VACUUM`, and returns its counts or files. */
+/** Runs `MERGE`, `UPDATE`, `DELETE`, `OPTIMIZE`, `VACUUM` or `RESTORE`, and returns its counts or files. */
 export async function runDeltaCommand(job: TextJob, command: DeltaCommand): Promise<PlanNode> {
   const { session, linked, settings } = job;
   const { key, table } = await findTarget(job, command.name);
   if (!isDelta(table)) throw needsDelta(command.kind.toUpperCase(), key);
+  if (command.kind === "restore") return await restore(job, { key, table }, command.asOf);
   for (const input of linked.inputs) await analyzeDefined(session, input, job.query.scope);
   const mergeSchema =
     command.kind === "merge" &&
@@ -88,6 +98,29 @@ export async function runDeltaCommand(job: TextJob, command: DeltaCommand): Prom
       return countsOf(job, mergeCountsOf(metrics));
     }
   }
+}
+
+async function restore(job: TextJob, { key, table }: Target, asOf: TimeTravel): Promise<PlanNode> {
+  const { warehouse, session, query } = job;
+  const delta = await openDeltaToWrite(job, table);
+  const options = { ...queryOptionsOf(job), ...(await versionOptionsOf(warehouse, asOf, query.scope)) };
+  const [before] = await delta.history({ limit: 1, signal: job.signal });
+  const { version, ...metrics } = await delta.restore(session.host.frames(), options);
+  const columnOf = (metric: string): string => metric.replaceAll(/[A-Z]/g, "_$&").toLowerCase();
+  const result = countsOf(
+    job,
+    Object.fromEntries(Object.entries(metrics).map(([name, count]) => [columnOf(name), count])),
+  );
+  if (version === before?.version) return session.node({ kind: "limit", input: result, count: 0, offset: 0 });
+  // The catalog has a copy of these. The restore has committed, so the signal must not stop the update.
+  const { properties, partitionColumns: partitionBy } = await delta.detail({});
+  await warehouse.transact(async (catalog) => {
+    const old = await catalog.get(key);
+    if (old?.kind !== "table" || old.id !== table.id) return;
+    const own = Object.entries(old.properties).filter(([name]) => !(name in deltaPropertiesOf(old.properties)));
+    await catalog.put(key, { ...old, partitionBy, properties: { ...Object.fromEntries(own), ...properties } });
+  }, query.scope.child(new AbortController().signal));
+  return result;
 }
 
 type Counts = Readonly<Record<string, number | undefined>>;

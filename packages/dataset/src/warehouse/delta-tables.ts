@@ -1,4 +1,5 @@
 import { DatasetError } from "../base/dataset-error.ts";
+import type { QueryScope } from "../base/query-scope.ts";
 import { absoluteName } from "../files/commits/directory-tree.ts";
 import type { DataFrame, QueryOptions } from "../frame/data-frame.ts";
 import { rowsInMemory } from "../frame/rows/rows-in-memory.ts";
@@ -11,6 +12,7 @@ import type { TableSource } from "../frame/tables/table-source.ts";
 import { writeToSink, type SinkCall } from "../frame/tables/write-to-sink.ts";
 import type { ColumnDefinition, Name, TableInsert } from "../plan/parse/commands/command-tree.ts";
 import { sparkNameText, sparkStringText } from "../plan/parse/parse-name.ts";
+import type { TimeTravel } from "../plan/parse/syntax-tree.ts";
 import type { PlanNode } from "../plan/plan-node.ts";
 import type { ResolvedPlan } from "../plan/resolved-plan.ts";
 import { isSameName } from "../plan/sql/column-scope.ts";
@@ -26,7 +28,9 @@ export interface DeltaHandle
   extends
     TableSource,
     TableSink,
-    Record<"update" | "delete" | "optimize", (frames: FrameSource, options: object) => Promise<Metrics>> {
+    Record<"update" | "delete" | "optimize" | "restore", (frames: FrameSource, options: object) => Promise<Metrics>> {
+  history(options: object): Promise<readonly { readonly version: number }[]>;
+  detail(options: object): Promise<Pick<StoredTable, "properties"> & { readonly partitionColumns: readonly string[] }>;
   merge(source: DataFrame, options: object): Promise<Metrics>;
   vacuum(frames: FrameSource, options: object): Promise<readonly string[]>;
   setProperties(frames: FrameSource, properties: object, options: QueryOptions): Promise<unknown>;
@@ -75,7 +79,7 @@ export function queryOptionsOf({ signal, query }: CommandJob): QueryOptions {
 export function needsDelta(statement: string, key: string): DatasetError {
   return new DatasetError(
     "invalid-argument",
-    `${statement} is not supported for ${key}, because it is no Delta table; create it with USING delta, or use INSERT OVERWRITE`,
+    `${statement} is not supported for ${key}, because it is no Delta table; create it with USING delta${/^(DESCRIBE|RESTORE)/.test(statement) ? "" : ", or use INSERT OVERWRITE"}`,
   );
 }
 
@@ -130,20 +134,22 @@ export async function planOfDelta(
   { key, table }: Target,
   { asOf, scope }: Pick<NameLookup, "asOf" | "scope">,
 ): Promise<PlanNode> {
-  const { session } = warehouse;
-  const timeOf = async (text: string): Promise<Date> => {
-    const row = await session.host
-      .frames()
-      .sparkSql("select unix_millis(timestamp(?)) as ms", [text])
-      .first({ signal: scope.signal });
-    return new Date(Number(row?.["ms"]));
-  };
-  const source = await openDelta(
-    warehouse,
-    table,
-    asOf !== undefined && "timestamp" in asOf ? { timestamp: await timeOf(asOf.timestamp) } : asOf,
-  );
-  return planOfSource(session, { ...source, name: key });
+  const source = await openDelta(warehouse, table, asOf && (await versionOptionsOf(warehouse, asOf, scope)));
+  return planOfSource(warehouse.session, { ...source, name: key });
+}
+
+/** Returns the connector's options for `AS OF`. A timestamp is in the zone of the session. */
+export async function versionOptionsOf(
+  { session }: Warehouse,
+  asOf: TimeTravel,
+  { signal }: QueryScope,
+): Promise<object> {
+  if ("version" in asOf) return asOf;
+  const row = await session.host
+    .frames()
+    .sparkSql("select unix_millis(timestamp(?)) as ms", [asOf.timestamp])
+    .first({ signal });
+  return { timestamp: new Date(Number(row?.["ms"])) };
 }
 
 export async function writeDelta(

@@ -9,16 +9,18 @@ import { sparkNameText, sparkStringText } from "../plan/parse/parse-name.ts";
 import { sparkTypeText } from "../plan/parse/parse-type.ts";
 import type { PlanNode } from "../plan/plan-node.ts";
 import {
-  catalogName,
+  catalogKeyOf,
   databaseKeyOf,
   databaseOfKey,
   defaultDatabase,
+  fullNameOfKey,
   nameOfKey,
+  namespaceOfKey,
   objectKeyOf,
   type StoredTable,
   type StoredView,
 } from "./catalog-objects.ts";
-import { findTarget } from "./delta-tables.ts";
+import { findTarget, openDelta } from "./delta-tables.ts";
 import { checkPartitioned, partitionColumnsOf, partitionsWith, staticValuesOf } from "./partitions.ts";
 import { isDelta } from "./read-table.ts";
 import type { Warehouse, CommandJob, TextJob } from "./warehouse.ts";
@@ -47,28 +49,35 @@ export async function showObjects(
   { warehouse, session, database: current, query }: CommandJob,
   command: CommandOf<"show">,
 ): Promise<PlanNode> {
-  const kinds = { databases: ["database"], tables: ["table", "view"], views: ["view"], functions: ["function"] }[
-    command.what
-  ];
-  const database = command.what === "databases" ? defaultDatabase : databaseKeyOf(command.database ?? current);
-  const keys = await warehouse.transact(async (catalog) => {
+  const { what, database: given } = command;
+  const database =
+    what === "databases" || what === "catalogs"
+      ? catalogKeyOf(given ?? current.slice(0, 1))
+      : databaseKeyOf(given ?? [], current);
+  const namespace = namespaceOfKey(database);
+  const names = await warehouse.transact(async (catalog) => {
     await catalog.require(database, "database");
-    return catalog.keys(
-      ({ kind }, key) => kinds.includes(kind) && (kind === "database" || databaseOfKey(key) === database),
-    );
+    if (what === "catalogs")
+      return [defaultDatabase, database, ...catalog.keys(() => true)].map((key) => namespaceOfKey(key)[0]);
+    if (what === "databases")
+      return [database, ...catalog.keys(({ kind }) => kind === "database")]
+        .map(namespaceOfKey)
+        .flatMap(([owner, name]) => (owner === namespace[0] ? [name] : []));
+    const kinds = { tables: ["table", "view"], views: ["view"], functions: ["function"] }[what];
+    return catalog.keys(({ kind }, key) => kinds.includes(kind) && databaseOfKey(key) === database).map(nameOfKey);
   }, query.scope);
-  return listOf(session, command, {
-    database,
-    names: command.what === "databases" ? [defaultDatabase, ...keys] : keys.map(nameOfKey),
-  });
+  return listOf(session, command, { namespace, names: [...new Set(names)] });
 }
 
-export async function describeDatabase({ warehouse, session, query }: CommandJob, name: Name): Promise<PlanNode> {
-  const key = databaseKeyOf(name);
+export async function describeDatabase(
+  { warehouse, session, database, query }: CommandJob,
+  name: Name,
+): Promise<PlanNode> {
+  const key = databaseKeyOf(name, database);
   const { location, properties } = await warehouse.transact((catalog) => catalog.require(key, "database"), query.scope);
   const facts = {
-    "Catalog Name": catalogName,
-    "Namespace Name": key,
+    "Catalog Name": namespaceOfKey(key)[0],
+    "Namespace Name": namespaceOfKey(key)[1],
     Comment: properties["comment"] ?? "",
     Location: warehouse.resolve(location),
   };
@@ -80,7 +89,10 @@ export async function describeRelation(
   command: CommandOf<"showPartitions" | "showProperties" | "showColumns" | "showCreateTable" | "describeTable">,
 ): Promise<PlanNode> {
   const { session, warehouse } = job;
-  const { key, object } = await findRelation(job, command.name);
+  const { key, object: found } = await findRelation(job, command.name);
+  const delta = found.kind === "table" && isDelta(found) ? await openDelta(warehouse, found) : undefined;
+  const detail = await delta?.detail({ signal: job.signal });
+  const object = { ...found, ...(detail && { partitionBy: detail.partitionColumns }) };
   const { comment: _, ...properties } = object.properties;
   if (command.kind === "showPartitions") {
     const { table } = await findTarget(job, command.name);
@@ -107,7 +119,7 @@ export async function describeRelation(
         name,
         Object.hasOwn(properties, name)
           ? properties[name]
-          : `Table ${catalogName}.${key} does not have property: ${name}`,
+          : `Table ${fullNameOfKey(key)} does not have property: ${name}`,
       ]),
     );
   }
@@ -154,8 +166,8 @@ function detailRows(warehouse: Warehouse, { key, object }: FoundRelation): reado
   const facts = {
     "": "",
     "# Detailed Table Information": "",
-    Catalog: catalogName,
-    Database: databaseOfKey(key),
+    Catalog: namespaceOfKey(key)[0],
+    Database: namespaceOfKey(key)[1],
     Table: nameOfKey(key),
     Comment: object.properties["comment"],
     ...own,
@@ -181,7 +193,7 @@ function creationText(warehouse: Warehouse, { key, object }: FoundRelation): str
     (column) => name(column.name) + (object.kind === "table" ? typed(column) : "") + string(" COMMENT", column.comment),
   );
   const [head, notes] = [
-    list(`CREATE ${object.kind.toUpperCase()} ${key}`, columns),
+    list(`CREATE ${object.kind.toUpperCase()} ${key.replace(/^\w*-[\w-]*/, name)}`, columns),
     [string("COMMENT", comment), pairs("TBLPROPERTIES", properties)],
   ];
   if (object.kind === "view") return [head, ...notes, `AS ${object.sql}`].filter(Boolean).join("\n");

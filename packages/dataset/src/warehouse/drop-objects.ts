@@ -4,7 +4,7 @@ import { isWithin, treeOf, type DirectoryTree } from "../files/commits/directory
 import { removalOf } from "../files/commits/file-steps.ts";
 import { stagingName } from "../files/commits/staged-output.ts";
 import type { CommandOf } from "../plan/parse/commands/command-tree.ts";
-import { databaseKeyOf, defaultDatabase, objectKeyOf, type StoredTable } from "./catalog-objects.ts";
+import { objectKeyOf, type StoredTable } from "./catalog-objects.ts";
 import { directoryOfPartition } from "./partitions.ts";
 import type { Warehouse, CatalogTransaction, CommandJob } from "./warehouse.ts";
 
@@ -64,33 +64,12 @@ export async function dropObject(
   await warehouse.transact(async (catalog) => {
     if (isOptional && (await catalog.get(key)) === undefined) return;
     await catalog.require(key, kind === "dropTable" ? "table" : kind === "dropView" ? "view" : "function");
-    await remove(warehouse, catalog, key);
+    await removeObject(warehouse, catalog, key);
   }, query.scope);
 }
 
-async function remove(warehouse: Warehouse, catalog: CatalogTransaction, key: string): Promise<void> {
+export async function removeObject(warehouse: Warehouse, catalog: CatalogTransaction, key: string): Promise<void> {
   const table = await catalog.get(key);
   if (table?.kind === "table") await removeTableFiles(warehouse, catalog, { table });
   await catalog.put(key, undefined);
-}
-
-/** Removes the files of the managed tables, and no others in the directory of the database. */
-export async function dropDatabase(
-  { warehouse, query }: CommandJob,
-  { name, isOptional, cascades }: CommandOf<"dropDatabase">,
-): Promise<void> {
-  const key = databaseKeyOf(name);
-  if (key === defaultDatabase) throw new DatasetError("invalid-argument", "the database default cannot be dropped");
-  await warehouse.transact(async (catalog) => {
-    if (isOptional && (await catalog.get(key)) === undefined) return;
-    const { location } = await catalog.require(key, "database");
-    const members = catalog.keys((_, one) => one.startsWith(`${key}.`));
-    if (members.length > 0 && !cascades)
-      throw new DatasetError(
-        "invalid-argument",
-        `database ${key} is not empty: it has ${members[0]}; add CASCADE to drop all in it`,
-      );
-    for (const member of [...members, key]) await remove(warehouse, catalog, member);
-    if (location === `${key}.db`) catalog.addSteps([["prune", warehouse.resolve(location)]]);
-  }, query.scope);
 }

@@ -98,13 +98,13 @@ export async function createStoredFunction(
   await putObject(job, { key, ifExists }, { kind: "function", ...stored });
 }
 
-export async function putObject(
+async function putObject(
   { warehouse, query }: CommandJob,
   { key, ifExists, mustExist }: { readonly key: string; readonly ifExists: IfExists; readonly mustExist?: boolean },
   object: CatalogObject,
 ): Promise<void> {
   await warehouse.transact(async (catalog) => {
-    if (object.kind !== "database") await catalog.require(databaseOfKey(key), "database");
+    await catalog.require(databaseOfKey(key), "database");
     const old = mustExist === true ? await catalog.require(key, object.kind) : await catalog.get(key);
     if (old === undefined || (ifExists === "replace" && old.kind === object.kind)) await catalog.put(key, object);
     else if (ifExists !== "keep") throw alreadyExists(key, old);

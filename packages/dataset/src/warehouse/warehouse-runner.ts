@@ -6,31 +6,18 @@ import type { CommandContext, CommandRunner, NameLookup } from "../frame/sql/ses
 import { deltaPathOf, noTimeTravel, unknownTable } from "../frame/sql/spark-sql-inputs.ts";
 import type { ReadingCommand, WritingCommand } from "../plan/parse/commands/command-tree.ts";
 import type { PlanNode } from "../plan/plan-node.ts";
-import { isSameName } from "../plan/sql/column-scope.ts";
 import { alterTable } from "./alter-table.ts";
-import {
-  catalogName,
-  databaseKeyOf,
-  databaseOfKey,
-  defaultDatabase,
-  findKey,
-  nameOfKey,
-  withComment,
-} from "./catalog-objects.ts";
+import { catalogName, databaseOfKey, defaultDatabase, findKey, nameOfKey } from "./catalog-objects.ts";
 import { runCreateTable, saveTable } from "./create-table.ts";
 import { runDeltaCommand } from "./delta-commands.ts";
 import { planOfDelta, targetOfPath } from "./delta-tables.ts";
+import { describeDelta } from "./describe-delta.ts";
 import { describeDatabase, describeRelation, showObjects } from "./describe.ts";
-import { dropDatabase, dropObject } from "./drop-objects.ts";
+import { dropObject } from "./drop-objects.ts";
 import { loadData, runInserts } from "./insert.ts";
+import { createNamespace, dropNamespace, enterNamespace } from "./namespaces.ts";
 import { isDelta, planOfStoredTable } from "./read-table.ts";
-import {
-  createStoredFunction,
-  createStoredView,
-  functionOfStored,
-  planOfStoredView,
-  putObject,
-} from "./stored-texts.ts";
+import { createStoredFunction, createStoredView, functionOfStored, planOfStoredView } from "./stored-texts.ts";
 import { Warehouse, type CommandJob, type TextJob } from "./warehouse.ts";
 
 const warehouses = new WeakMap<FrameSession, Warehouse>();
@@ -61,13 +48,9 @@ export function createWarehouseRunner(session: FrameSession, deltaTable: unknown
       return found?.kind === "function" ? functionOfStored(found, key, parents) : undefined;
     },
     currentDatabase: () => Promise.resolve([catalogName, defaultDatabase]),
-    async use(name, scope) {
-      const key = databaseKeyOf(isSameName(name.join("."), catalogName) ? [] : name);
-      // The option `catalog` does not tell its databases.
-      if (session.host.sql.access.catalog === undefined)
-        await warehouse.transact((catalog) => catalog.require(key, "database"), scope);
-      return [catalogName, key];
-    },
+    use: (command, from) => enterNamespace(warehouse, command, from),
+    hasTable: ({ name, database, scope }) =>
+      warehouse.transact(async (catalog) => (await catalog.get(findKey(name, database) ?? "")) !== undefined, scope),
     // The time zone is the only setting of the engine.
     async set(_, value = "UTC") {
       const timeZone = timeZoneOf(value);
@@ -105,15 +88,9 @@ async function planOfName(warehouse: Warehouse, lookup: NameLookup): Promise<Pla
 
 async function runCommand(job: TextJob, command: ReadingCommand | WritingCommand): ReturnType<CommandRunner["run"]> {
   switch (command.kind) {
-    case "createDatabase": {
-      const key = databaseKeyOf(command.name);
-      const location = await job.warehouse.locationOf(command.location ?? `${key}.db`, "");
-      return await putObject(
-        job,
-        { key, ...command },
-        { kind: "database", location, properties: withComment(command) },
-      );
-    }
+    case "createDatabase":
+    case "createCatalog":
+      return await createNamespace(job, command);
     case "createTable":
       return await runCreateTable(job, command);
     case "createView":
@@ -121,7 +98,8 @@ async function runCommand(job: TextJob, command: ReadingCommand | WritingCommand
     case "createFunction":
       return await createStoredFunction(job, command);
     case "dropDatabase":
-      return await dropDatabase(job, command);
+    case "dropCatalog":
+      return await dropNamespace(job, command);
     case "dropTable":
     case "dropView":
     case "dropFunction":
@@ -137,7 +115,11 @@ async function runCommand(job: TextJob, command: ReadingCommand | WritingCommand
     case "delete":
     case "optimize":
     case "vacuum":
+    case "restore":
       return await runDeltaCommand(job, command);
+    case "describeHistory":
+    case "describeDetail":
+      return await describeDelta(job, command);
     case "show":
       return await showObjects(job, command);
     case "describeDatabase":

@@ -15,7 +15,7 @@ import { unreadableBySql } from "../frame/sql/spark-sql-inputs.ts";
 import { suggest } from "../plan/nearest-names.ts";
 import type { Query } from "../plan/parse/syntax-tree.ts";
 import type { PlanNode } from "../plan/plan-node.ts";
-import { defaultDatabase, type CatalogEntry, type CatalogObject } from "./catalog-objects.ts";
+import { implicitDatabase, keyText, type CatalogEntry, type CatalogObject } from "./catalog-objects.ts";
 
 /** One transaction on the catalog. */
 export interface CatalogTransaction extends Pick<LogTransaction<CatalogEntry>, "addSteps"> {
@@ -108,15 +108,11 @@ export class Warehouse {
     const keys: CatalogTransaction["keys"] = (test) =>
       log.select((entries) => entries.flatMap(([key, entry]) => (test(entry, key) ? [key] : [])));
     const get: CatalogTransaction["get"] = async (key) => {
-      if (key === defaultDatabase)
-        return { kind: "database", location: "", properties: { comment: "default database" } };
       const entry = await log.get(key);
-      return (
-        entry &&
-        this.#remember(
-          entry.file,
-          this.#objects.get(entry.file) ?? (await readVersioned<CatalogObject>(this.#fileOf(entry.file), signal)),
-        )
+      if (entry === undefined) return implicitDatabase(key);
+      return this.#remember(
+        entry.file,
+        this.#objects.get(entry.file) ?? (await readVersioned<CatalogObject>(this.#fileOf(entry.file), signal)),
       );
     };
     return {
@@ -132,10 +128,13 @@ export class Warehouse {
             `${key} is a ${found.kind}, but the statement requires a ${kinds.join(" or a ")}`,
           );
         const known = keys(({ kind }) => wanted.includes(kind));
-        const hint = known.length === 0 ? `create it with CREATE ${wanted[0]?.toUpperCase()}` : suggest(key, known);
+        const hint =
+          known.length === 0
+            ? `create it with CREATE ${wanted[0]?.toUpperCase()}`
+            : suggest(keyText(key), known.map(keyText));
         throw new DatasetError(
           wanted[0] === "function" ? "unknown-function" : "unknown-table",
-          `${kinds.join(" or ")} ${JSON.stringify(key)} not found; ${hint}`,
+          `${kinds.join(" or ")} ${JSON.stringify(keyText(key))} not found; ${hint}`,
         );
       },
       put: async (key, object) => {
@@ -202,6 +201,6 @@ export function planInJob({ linked }: TextJob, query: Query): PlanNode {
   return { kind: "sparkSql", ...linked, query };
 }
 
-export function alreadyExists(key: string, { kind }: Pick<CatalogObject, "kind">): DatasetError {
-  return new DatasetError("output-exists", `${kind} ${key} already exists; drop it, or use IF NOT EXISTS`);
+export function alreadyExists(key: string, { kind }: { readonly kind: string }): DatasetError {
+  return new DatasetError("output-exists", `${kind} ${keyText(key)} already exists; drop it, or use IF NOT EXISTS`);
 }

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { stream } from "../../src/streaming/index.ts";
 import { createContext, t, udf, type Context } from "../../src/index.ts";
 import { connectSpark } from "../../src/spark/index.ts";
+import { counting, newerQueries, newerViews } from "../plan/sql/newer-syntax.ts";
 import { randomStatements } from "../warehouse/random-statements.ts";
 
 /** Returns the sorted rows of a statement, or its error. */
@@ -88,6 +89,38 @@ export function jobChecks(address: string, directory: string): Record<string, ()
       await assert.rejects(writer.parquet(output), /would delete/);
       await writer.parquet(output, { partitionOverwriteMode: "dynamic" });
       assert.deepEqual(await spark.read.parquet(output).collect(), [{ n: 1, p: "a" }]);
+    },
+    "SQL jobs: QUALIFY and WITH RECURSIVE give the same rows on both": async () => {
+      await using spark = await connectSpark(address);
+      await using tutti = createContext();
+      for (const context of [tutti, spark]) await context.runSqlScript(newerViews);
+      for (const [text, expected] of newerQueries)
+        if (typeof expected === "string") assert.deepEqual(await outcomeOf(spark, text), await outcomeOf(tutti, text));
+    },
+    "SQL jobs: a command reads the rows of the program, caches and recursions": async () => {
+      await using spark = await connectSpark(address, { sqlWritesFiles: true });
+      spark.createDataFrame([{ n: 100n }]).createOrReplaceTempView("own");
+      spark.rangeFrame(5).cache().createOrReplaceTempView("cached");
+      await spark.runSqlScript(`create table loaded using parquet as table own; insert into loaded table cached;
+        create temp view counted as ${counting(2)} table r; insert into loaded table counted; ${counting(1)} insert into loaded table r`);
+      assert.deepEqual(await spark.sparkSql("select sum(n) as n from loaded").collect(), [{ n: 114n }]);
+    },
+    "SQL jobs: lookups in the catalog give the same on both": async () => {
+      await using spark = await connectSpark(address, { sqlWritesFiles: true });
+      await using tutti = createContext({ settings: { "spark.sql.warehouse.dir": `${directory}/ours` } });
+      const [ours, theirs] = [tutti, spark].map(async (context) => {
+        const { catalog } = context;
+        await context.runSqlScript(`use catalog spark_catalog; create database found; create temp view v as select 1 n;
+          create table found.t (n int comment 'count') using parquet partitioned by (day date)`);
+        return await Promise.all([
+          ...["found.t", "spark_catalog.found.t", "t", "none.t", "v"].map((name) => catalog.hasTable(name)),
+          ...["spark_catalog.found", "none"].map((name) => catalog.hasDatabase(name)),
+          catalog.tables("found"),
+          catalog.columns("found.t"),
+        ]);
+      });
+      const [left, right] = await Promise.all([ours, theirs]);
+      assert.deepEqual(left, right);
     },
     "SQL jobs: a stream copies a table of the cluster": async () => {
       await using spark = await connectSpark(address, { sqlWritesFiles: true });

@@ -5,17 +5,8 @@ import type { Struct } from "../columns/schema.ts";
 import type { DataFrame } from "../data-frame.ts";
 import type { ArrowInput } from "../formats/arrow/arrow-input.ts";
 import type { FrameReader } from "../io/frame-reader.ts";
+import type { Catalog } from "../sql/catalog.ts";
 import type { SqlResult, SqlScriptOptions } from "../sql/session/script-options.ts";
-
-/** The views of a context. */
-export interface Catalog {
-  /** Returns the names of the views. */
-  listTables(): readonly string[];
-  /** True if a view has this name. */
-  tableExists(name: string): boolean;
-  /** Removes a view. Returns false if it does not exist. */
-  dropTempView(name: string): boolean;
-}
 
 /** Gives functions their names in Spark SQL. */
 export interface UdfRegistration {
@@ -33,7 +24,7 @@ type SqlValue = Literal | readonly SqlValue[];
 export interface FrameSource {
   /** Creates frames from files and tables. */
   readonly read: FrameReader;
-  /** Lists and drops views. */
+  /** Looks up tables, views and databases. */
   readonly catalog: Catalog;
   /**
    * Creates a frame of rows of the program. With a struct, the rows are checked against it. Without one, their values

@@ -1,10 +1,13 @@
 import { warnOnce } from "@tutti/stdx";
 import type { QueryScope } from "../../base/query-scope.ts";
+import { callWith } from "../../plan/analyze/resolve-call.ts";
 import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { optimize } from "../../plan/rules/optimize.ts";
+import { createGrouping } from "../../plan/sql/grouping.ts";
 import { foldPlan, mapPlan, walkPlan } from "../../plan/walk-plan.ts";
 import type { AttachedRows } from "./attached-rows.ts";
 import type { FrameHost } from "./frame-host.ts";
+import { computeRecursions, isRecursion, type LevelStore } from "./recursive-queries.ts";
 import { SharedWork } from "./shared-work.ts";
 import type { TableReads } from "../../base/table-reads.ts";
 
@@ -52,17 +55,22 @@ export class KeptResults {
   }
 
   /** Computes the kept results and the deferred rows that a plan reads. Returns the plan that the engine must run. */
-  async compute(plan: ResolvedPlan, { scope, ended, unpersisted }: KeptReader): Promise<ResolvedPlan> {
+  async compute(plan: ResolvedPlan, reader: KeptReader): Promise<ResolvedPlan> {
+    const { scope, ended, unpersisted } = reader;
+    const nodes: KeptPlan[] = [];
+    walkPlan(plan, (node) => void (node.kind === "kept" && nodes.push(node)));
+    if (nodes.some(isRecursion))
+      return await this.compute(await computeRecursions(plan, this.#storeOf(reader)), reader);
     await this.#rows.compute(plan, scope);
     const results = new Map<string, KeptResult>();
     const states = new Set<KeptResult["work"]>();
-    walkPlan(plan, (node) => {
-      if (node.kind !== "kept" || results.has(node.attachment)) return;
+    for (const node of nodes) {
+      if (results.has(node.attachment)) continue;
       const result = this.#current.get(node.attachment) ?? this.#add(node);
       results.set(node.attachment, result);
       if (node.isState === true) states.add(result.work);
       if (unpersisted?.has(node.attachment) !== true) this.#current.set(node.attachment, result);
-    });
+    }
     if (results.size === 0) return plan;
     for (const result of results.values()) result.readerCount += 1;
     // `close` tries again what cannot be dropped here.
@@ -97,6 +105,31 @@ export class KeptResults {
   async close(): Promise<void> {
     this.#current.clear();
     await this.#drop([...this.#all.values()]);
+  }
+
+  #storeOf({ scope, ended }: KeptReader): LevelStore {
+    const all: string[] = [];
+    ended.then(() => this.release(all)).catch(() => undefined);
+    return {
+      settings: this.#host.sql.settings,
+      keep: (input) => {
+        const attachment = this.#host.newKey();
+        all.push(attachment);
+        return { kind: "kept", attachment, input, schema: input.schema };
+      },
+      count: (kept) =>
+        this.use(kept, scope, async (plan) => this.rowCountOf(kept.attachment) ?? (await this.#count(plan, scope))),
+      release: (plans) => this.release(plans.map(({ attachment }) => attachment)),
+    };
+  }
+
+  async #count(plan: ResolvedPlan, scope: QueryScope): Promise<number> {
+    const total = createGrouping(plan, { keys: [] });
+    total.lift(callWith("count", []));
+    let count = 0;
+    for await (const { columns } of (await this.#host.engine()).run(total.plan(), { scope, local: new Map() }))
+      count += Number(columns[0]?.[0]);
+    return count;
   }
 
   #add({ attachment, input, isState }: KeptPlan): KeptResult {

@@ -36,6 +36,6 @@ export function withDialectHint(error: unknown, read: SparkReading, environment:
     // A hint is not worth reading files or tables that only the Spark form names.
     if (!(thrown instanceof SchemaUnknown)) return error;
   }
-  const hint = `(the text ran in DuckDB's dialect, but is valid Spark SQL: set sqlDialect: "spark" in createContext)`;
+  const hint = `(the text ran in DuckDB's dialect, but is valid Spark SQL: use sparkSql or expr, or set sqlDialect: "spark" in createContext)`;
   return new DatasetError(error.code, error.plainMessage.replace(/$/m, ` ${hint}`), { cause: error.cause });
 }

@@ -82,7 +82,10 @@ export function planOfTable(
       return session.node({ kind: "scan", format: "external", paths: [sparkNameText(qualified)], options });
     }
     const otherwise = (): PlanNode => {
-      const source = sql.access.catalog?.table(name.length === 1 ? qualified.slice(-2) : name);
+      const parts = [...database.slice(0, Math.max(0, 3 - name.length)), ...name];
+      const source = sql.access.catalog?.table(
+        name.length < 3 && database[0] === "spark_catalog" ? parts.slice(1) : parts,
+      );
       if (source === undefined) throw unknownTable(session, name.join("."));
       if (asOf !== undefined) throw noTimeTravel();
       return planOfSource(session, source);

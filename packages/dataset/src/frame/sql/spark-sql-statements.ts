@@ -140,7 +140,7 @@ function catalogCommandOf({ host }: FrameSession, command: Command): ReadingComm
 
 /** True if the result of a statement is worth showing. */
 export function hasRows({ kind }: Statement): boolean {
-  return /^(query|explain|show|describe|vacuum)/.test(kind);
+  return /^(query|explain|show|describe|vacuum|restore)/.test(kind);
 }
 
 function runInCatalog(session: FrameSession, command: ReadingCommand | WritingCommand, text: ParsedText): PlanNode {
@@ -161,11 +161,11 @@ function runInCatalog(session: FrameSession, command: ReadingCommand | WritingCo
     return noResult(session);
   }
   if (isWriting && !mayWrite) throw readOnlyError(isOnSpark);
-  if (command.kind !== "show" || command.what === "databases")
+  if (command.kind !== "show" || command.what === "databases" || command.what === "catalogs")
     return queueCommand(session, command, { text, isWriting });
   const names =
     command.what === "functions" ? [...sql.functions.keys()] : Array.from(sql.views.values(), ({ name }) => name);
-  const right = listOf(session, command, { database: "", names });
+  const right = listOf(session, command, { namespace: [], names });
   if (!hasTables && command.database === undefined) return right;
   const left = queueCommand(session, command, { text, isWriting });
   return session.node({

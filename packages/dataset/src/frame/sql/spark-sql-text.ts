@@ -14,7 +14,10 @@ import { settingOf, substitute, variablePattern, type Settings } from "./session
 import { identifierOf } from "./session/variables.ts";
 
 /** A parsed statement, and what the parser has found in it. */
-export interface ParsedText extends Pick<Parser, "sql" | "tokens" | "inputs" | "calls" | "markers" | "gaps"> {
+export interface ParsedText extends Pick<
+  Parser,
+  "sql" | "tokens" | "inputs" | "calls" | "markers" | "gaps" | "releases"
+> {
   readonly statement: Statement;
   /** The error for the first `${…}` that has stayed in a string or a name. */
   readonly undefinedVariable: DatasetError | undefined;
@@ -87,7 +90,7 @@ export function parseSparkSql(
 type Conversions = Omit<SqlBindings, "take">;
 
 export function parsedTextOf(
-  { sql, tokens, inputs, calls, markers, gaps }: Parser,
+  { sql, tokens, inputs, calls, markers, gaps, releases }: Parser,
   statement: Statement,
   { hasVariables }: SqlSource,
 ): ParsedText {
@@ -100,6 +103,7 @@ export function parsedTextOf(
     calls,
     markers,
     gaps,
+    releases,
     statement,
     undefinedVariable: left && undefinedVariable(left[1] ?? "", { sql, at: left.index }),
   };

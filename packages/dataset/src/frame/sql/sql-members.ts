@@ -7,11 +7,12 @@ import { createColumn, isColumn, toExpression } from "../columns/column-handle.t
 import { createFrame } from "../data-frame-handle.ts";
 import type { FrameHost } from "../session/frame-host.ts";
 import type { FrameSession } from "../session/frame-session.ts";
-import type { Catalog, FrameSource } from "../session/frame-source.ts";
+import type { FrameSource } from "../session/frame-source.ts";
+import { createCatalog } from "./catalog-handle.ts";
 import { sparkReadings } from "./default-dialect.ts";
 import { planOfQuery, plansOfInputs } from "./session/link-text.ts";
 import { runScript } from "./session/run-script.ts";
-import type { SqlSession, SessionFunction } from "./session/sql-session.ts";
+import type { SessionFunction } from "./session/sql-session.ts";
 import { planOfInput, planOfTable } from "./spark-sql-inputs.ts";
 import { startStatement } from "./spark-sql-statements.ts";
 import { parseSparkSql, sqlSourceOf } from "./spark-sql-text.ts";
@@ -41,7 +42,7 @@ export function sqlMembers(
   const sparkSql = <F>(texts: unknown, ...holes: readonly unknown[]): F =>
     createFrame<F>(session, startStatement(session, sqlSourceOf(texts, holes, sql.settings)).plan);
   return {
-    catalog: catalogOf(sql.views),
+    catalog: createCatalog(session),
     table(given) {
       const name = sql.views.has(String(given).toLowerCase()) ? [String(given)] : partsOfName(String(given));
       return createFrame(session, planOfTable({ name }, { session, sql: "", scope: sql.scope }));
@@ -80,14 +81,6 @@ function routineOfColumns(name: string, fn: (...columns: never[]) => unknown): S
         { cause },
       );
     },
-  };
-}
-
-function catalogOf(views: SqlSession["views"]): Catalog {
-  return {
-    listTables: () => Array.from(views.values(), ({ name }) => name).sort(),
-    tableExists: (name) => views.has(name.toLowerCase()),
-    dropTempView: (name) => views.delete(name.toLowerCase()),
   };
 }
 

@@ -4,7 +4,15 @@ import { parseGroupBy } from "./parse-group-by.ts";
 import { parseAlias, parseFrom, parseSource, withAlias } from "./parse-relation.ts";
 import { parseSortKey, parseWindowClause, resolveWindows } from "./parse-window.ts";
 import type { Parser } from "./parser.ts";
-import { selectAll, type CommonTable, type Query, type Relation, type Select, type SelectItem } from "./syntax-tree.ts";
+import {
+  selectAll,
+  withTables,
+  type CommonTable,
+  type Query,
+  type Relation,
+  type Select,
+  type SelectItem,
+} from "./syntax-tree.ts";
 
 /** The named windows of a `SELECT`, which its `ORDER BY` can use too. */
 const windowsOf = new WeakMap<Query, ReadonlyMap<string, WindowSpec>>();
@@ -16,16 +24,17 @@ export function parseQuery(parser: Parser): Query {
   const body = parseOrganization(parser, parseSetOperations(parser));
   parser.commonTables.length = visibleCount;
   parser.windowReferences = outerReferences;
-  return definitions.length === 0 ? body : { kind: "with", definitions, body };
+  return withTables(definitions, body);
 }
 
 /** Reads a query whose `FROM` came before an `INSERT`. */
 export function parseQueryOver(parser: Parser, from: Relation): Query {
-  return parseOrganization(parser, parseSelect(parser, from, parser.next.at));
+  return withTables(parser.leadingTables, parseOrganization(parser, parseSelect(parser, from, parser.next.at)));
 }
 
 export function parseCommonTables(parser: Parser): readonly CommonTable[] {
-  if (parser.sees("recursive") && !parser.isAt(1, "as")) throw parser.unsupported("WITH RECURSIVE");
+  const isRecursive = parser.isName(1) && !parser.isAt(1, "as") && parser.take("recursive");
+  if (isRecursive) parser.releases.add("4.1");
   const names = new Set<string>();
   return parser.list(() => {
     const { at } = parser.next;
@@ -33,10 +42,13 @@ export function parseCommonTables(parser: Parser): readonly CommonTable[] {
     if (names.has(name.toLowerCase())) throw parser.error(`WITH defines ${JSON.stringify(name)} twice`, at);
     names.add(name.toLowerCase());
     const columns = parser.sees("(") && !parser.startsQuery(1) ? { columns: parser.names() } : {};
+    const levelsMax = parser.take("max", "recursion", "level") ? parser.count() : undefined;
     parser.take("as");
+    const visible: Parser["commonTables"][number] = { name: name.toLowerCase(), id: at };
+    if (isRecursive) parser.commonTables.push(visible);
     const query = parser.parenthesized(() => parser.query());
-    parser.commonTables.push({ name: name.toLowerCase(), id: at });
-    return { id: at, alias: { name, at, ...columns }, query };
+    if (!isRecursive) parser.commonTables.push(visible);
+    return { id: at, alias: { name, at, ...columns }, query, ...(visible.isRead && { recursion: { levelsMax } }) };
   });
 }
 
@@ -99,9 +111,10 @@ function parseSelect(parser: Parser, leading: Relation | undefined, at: number):
   const groupBy = parser.take("group") ? (parser.need("by"), parseGroupBy(parser)) : undefined;
   const having = parser.take("having") ? parser.expression() : undefined;
   const windows = parseWindowClause(parser);
-  if (parser.sees("qualify")) throw parser.unsupported("QUALIFY", "filter the window function in an outer query");
+  const qualify = parser.take("qualify") ? parser.expression() : undefined;
+  if (qualify !== undefined) parser.releases.add("4.2");
   resolveWindows(parser, windows);
-  const select: Select = { kind: "select", at, isDistinct, items, from, where, groupBy, having };
+  const select: Select = { kind: "select", at, isDistinct, items, from, where, groupBy, having, qualify };
   windowsOf.set(select, windows);
   return select;
 }

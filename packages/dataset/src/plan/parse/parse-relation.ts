@@ -3,7 +3,7 @@ import type { JoinKind } from "../plan-node.ts";
 import { parseCall, startsCall } from "./parse-call.ts";
 import { parseName, parsePath } from "./parse-name.ts";
 import { literal, type Parser } from "./parser.ts";
-import { selectAll, type Aliased, type Call, type QueryInput, type Relation } from "./syntax-tree.ts";
+import { selectAll, type Aliased, type Call, type QueryInput, type Relation, type TimeTravel } from "./syntax-tree.ts";
 
 /** Keywords that can follow an expression or a relation, and are therefore no alias without `AS`. */
 const followers: ReadonlySet<string> = new Set(
@@ -74,21 +74,29 @@ function parsePrimary(parser: Parser): Relation {
   if (
     ["version", "timestamp", "for"].some((word) => parser.sees(word)) &&
     (parser.isAt(1, "as") || parser.isAt(2, "as"))
-  )
-    parseTimeTravel(parser, source);
+  ) {
+    const input = source.kind === "input" ? parser.inputs.pop() : undefined;
+    if (input === undefined) throw parser.unsupported("AS OF without a table and a literal");
+    parser.inputs.push({ ...input, asOf: parseTimeTravel(parser) });
+  }
   return withAlias(parser, parser.sees("tablesample") ? parseSample(parser, source) : source);
 }
 
-function parseTimeTravel(parser: Parser, source: Relation): void {
+/** Reads `VERSION AS OF 3` or `TIMESTAMP AS OF '2026-03-01'`. */
+export function parseTimeTravel(parser: Parser): TimeTravel {
   parser.take("for");
-  const isVersion = parser.advance().text.endsWith("version");
+  const isVersion = parser.takeOne("version", "system_version") !== undefined;
+  if (!isVersion && parser.takeOne("timestamp", "system_time") === undefined)
+    throw parser.expected("VERSION or TIMESTAMP");
   parser.need("as", "of");
-  const input = source.kind === "input" ? parser.inputs.pop() : undefined;
   const { value } =
     parser.parameter() ?? (["text", "number"].includes(parser.next.kind) ? { value: parser.advance().text } : {});
-  if (input === undefined || value === undefined) throw parser.unsupported("AS OF without a table and a literal");
+  if (value === undefined) throw parser.unsupported("AS OF without a table and a literal");
   const timestamp = value instanceof Date ? value.toISOString() : `${value as string}`;
-  parser.inputs.push({ ...input, asOf: isVersion ? { version: Number(value) } : { timestamp } });
+  if (!isVersion) return { timestamp };
+  // Number would take null and an empty string for version 0.
+  if (/^\s*\d/.test(timestamp)) return { version: Number(value) };
+  throw parser.error(`the version must be a non-negative integer, got ${JSON.stringify(timestamp)}`);
 }
 
 /** Reads the alias of a relation, if it has one. */
@@ -120,9 +128,9 @@ export function parseSource(parser: Parser): Relation {
   const [first = "", second = ""] = name;
   if (isFile) return addInput(parser, { kind: "files", format: first.toLowerCase(), path: second, options: {}, at });
   const common = parser.commonTables.findLast((one) => name.length === 1 && one.name === first.toLowerCase());
-  return common === undefined
-    ? addInput(parser, { kind: "table", name, at })
-    : { kind: "commonTable", id: common.id, at };
+  if (common === undefined) return addInput(parser, { kind: "table", name, at });
+  common.isRead = true;
+  return { kind: "commonTable", id: common.id, name: first, at };
 }
 
 /** The formats that Spark lacks need a name that looks like a path, because they may also be databases. */
@@ -145,6 +153,7 @@ export function addInput(parser: Parser, input: QueryInput): Relation {
     at: input.at,
     isHeaderless,
     ...(name !== undefined && { name }),
+    ...(input.kind === "table" && { qualifier: input.name.slice(0, -1) }),
   };
 }
 

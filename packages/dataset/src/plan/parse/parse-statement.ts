@@ -4,7 +4,14 @@ import type { Statement } from "./commands/command-tree.ts";
 import { parseAlter, parseComment, parseDrop, parseRepair, parseTruncate } from "./commands/parse-alter.ts";
 import { parseForeign } from "./commands/parse-clauses.ts";
 import { parseCreate, parseTable } from "./commands/parse-create.ts";
-import { parseDelete, parseMerge, parseOptimize, parseUpdate, parseVacuum } from "./commands/parse-delta.ts";
+import {
+  parseDelete,
+  parseMerge,
+  parseOptimize,
+  parseRestore,
+  parseUpdate,
+  parseVacuum,
+} from "./commands/parse-delta.ts";
 import { parseInserts, parseLoad, startsInsert } from "./commands/parse-insert.ts";
 import {
   parseCache,
@@ -16,6 +23,7 @@ import {
 } from "./commands/parse-session.ts";
 import { parseAnalyze, parseDescribe, parseRefresh, parseShow } from "./commands/parse-show.ts";
 import { grammar } from "./parse-expression.ts";
+import { parseCommonTables } from "./parse-query.ts";
 import { Parser, sqlLengthMax, type ParserOptions } from "./parser.ts";
 
 /** Creates a parser for statements and their parts. Throws `invalid-argument` if the text is too long. */
@@ -55,6 +63,7 @@ const rules: ReadonlyMap<string, (parser: Parser) => Statement> = new Map(
     merge: parseMerge,
     optimize: parseOptimize,
     vacuum: parseVacuum,
+    restore: parseRestore,
     show: parseShow,
     describe: parseDescribe,
     desc: parseDescribe,
@@ -71,9 +80,18 @@ const rules: ReadonlyMap<string, (parser: Parser) => Statement> = new Map(
 );
 
 const queryWords = ["select", "with", "values", "table", "from"];
-const foreignWords = ["execute", "begin", "call", "add", "list", "grant", "revoke", "restore", "convert"];
+const foreignWords = ["execute", "begin", "call", "add", "list", "grant", "revoke", "convert"];
+
+/** Reads the `WITH` at the start of a statement, if it has one. */
+function parseLeadingTables(parser: Parser): void {
+  if (!parser.take("with")) return;
+  parser.leadingTables = parseCommonTables(parser);
+  const words = ["(", "select", "values", "table", "from", "insert", "merge", "update", "delete"];
+  if (!words.some((word) => parser.sees(word))) throw parser.expected("SELECT");
+}
 
 function parseAny(parser: Parser): Statement {
+  parseLeadingTables(parser);
   const { kind, text, name } = parser.next;
   if (startsInsert(parser)) return parseInserts(parser);
   if (kind !== "word" || queryWords.includes(text)) return { kind: "query", query: parser.query() };
@@ -90,6 +108,7 @@ function parseAny(parser: Parser): Statement {
 
 function parseExplain(parser: Parser): Statement {
   parser.takeOne("extended", "formatted");
+  parseLeadingTables(parser);
   if (startsInsert(parser) || rules.has(parser.next.text))
     return parseForeign(parser, "EXPLAIN of a command", "explain its query");
   return { kind: "explain", query: parser.query() };

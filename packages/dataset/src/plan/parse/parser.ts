@@ -1,7 +1,7 @@
 import type { DatasetError } from "../../base/dataset-error.ts";
 import type { Expression, Label, LiteralValue, WindowSpec } from "../expression.ts";
 import type { TokenOptions } from "./sql-tokens.ts";
-import type { Query, QueryInput } from "./syntax-tree.ts";
+import { withTables, type CommonTable, type Query, type QueryInput } from "./syntax-tree.ts";
 import { TokenCursor } from "./token-cursor.ts";
 
 /** Maximum length of a statement in UTF-16 code units. */
@@ -53,11 +53,15 @@ export class Parser extends TokenCursor {
   readonly markers: Map<number, { readonly end: number; readonly value: unknown }> = new Map();
   /** The parts of the text that only Spark can run. */
   readonly gaps: DatasetError[] = [];
+  /** The releases of Spark after 4.0 whose syntax the text uses. */
+  readonly releases: Set<string> = new Set();
   lambdaPrefix: string = "e";
   /** Variables of the enclosing lambdas in lower case. The position of a variable gives its name in the plan. */
   readonly variables: string[] = [];
   /** Visible queries of `WITH`, with their names in lower case. */
-  readonly commonTables: { readonly name: string; readonly id: number }[] = [];
+  readonly commonTables: { readonly name: string; readonly id: number; isRead?: true }[] = [];
+  /** The queries of the `WITH` that starts the statement. Each outermost query after it gets them. */
+  leadingTables: readonly CommonTable[] = [];
   windowReferences: WindowReference[] = [];
   readonly #grammar: ParserOptions["grammar"];
   #depth = 0;
@@ -78,7 +82,11 @@ export class Parser extends TokenCursor {
   }
 
   query(): Query {
-    return this.nested(() => this.#grammar.query(this));
+    const { leadingTables } = this;
+    this.leadingTables = [];
+    const query = this.nested(() => this.#grammar.query(this));
+    this.leadingTables = leadingTables;
+    return withTables(leadingTables, query);
   }
 
   /** Reads a query in parentheses that is a part of an expression. */

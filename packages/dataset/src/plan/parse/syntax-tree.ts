@@ -21,6 +21,8 @@ export interface CommonTable {
   readonly id: number;
   readonly alias: TableAlias;
   readonly query: Query;
+  /** Set if the query reads itself. `levelsMax` is its `MAX RECURSION LEVEL`. */
+  readonly recursion?: { readonly levelsMax: number | undefined };
 }
 
 export interface Select {
@@ -33,6 +35,7 @@ export interface Select {
   readonly where?: Expression | undefined;
   readonly groupBy?: GroupBy | undefined;
   readonly having?: Expression | undefined;
+  readonly qualify?: Expression | undefined;
   readonly orderBy?: readonly SortKeyExpression[] | undefined;
 }
 
@@ -65,12 +68,14 @@ export type Relation = { readonly at: number } &
         readonly kind: "input";
         readonly index: number;
         readonly name?: string;
+        /** The catalog and the database, as far as the text names them. */
+        readonly qualifier?: readonly string[];
         /** True for CSV without a header, whose columns Spark names `_c0`, `_c1` … */
         readonly isHeaderless?: boolean;
         /** True for the frame of `filter` or `selectExpr`, whose aliases the text can use. */
         readonly showsAliases?: boolean;
       }
-    | { readonly kind: "commonTable"; readonly id: number }
+    | { readonly kind: "commonTable"; readonly id: number; readonly name: string }
     | { readonly kind: "subquery"; readonly query: Query }
     | { readonly kind: "values"; readonly rows: readonly (readonly Expression[])[] }
     | { readonly kind: "function"; readonly call: Call }
@@ -142,6 +147,11 @@ export type QueryInput = { readonly at: number; readonly asOf?: TimeTravel } & (
 
 /** `VERSION AS OF` or `TIMESTAMP AS OF`. */
 export type TimeTravel = { readonly version: number } | { readonly timestamp: string };
+
+/** Returns `WITH definitions body`. */
+export function withTables(definitions: readonly CommonTable[], body: Query): Query {
+  return definitions.length === 0 ? body : { kind: "with", definitions, body };
+}
 
 /** Returns `SELECT a, b`. */
 export function selectValues(values: readonly Expression[]): Select {

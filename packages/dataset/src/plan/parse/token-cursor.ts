@@ -77,6 +77,12 @@ export class TokenCursor {
     return text;
   }
 
+  /** Reads a non-negative integer. */
+  count(): number {
+    if (this.next.kind !== "number" || !/^\d{1,15}$/.test(this.next.text)) throw this.expected("an integer");
+    return Number(this.advance().text);
+  }
+
   /** Reads one or more items with commas between them. */
   list<T>(item: () => T): T[] {
     const items = [item()];

@@ -10,6 +10,7 @@ import type { LinkedText } from "../plan-node.ts";
 import type { Resolved, ResolvedPlan } from "../resolved-plan.ts";
 import { foldPlan, inputsOf, subqueriesOf } from "../walk-plan.ts";
 import { bindRowExpression, located } from "./bind-expression.ts";
+import { bindRecursion } from "./bind-recursion.ts";
 import { aliasedColumns, withAlias } from "./bind-relation.ts";
 import { bindSelect } from "./bind-select.ts";
 import { depthOf, emptyScope, relationOf, type Binder, type ColumnScope } from "./column-scope.ts";
@@ -57,8 +58,11 @@ function bindQuery(query: Query, binder: Binder): ResolvedPlan {
     case "select":
       return located(binder, query.at, () => bindSelect(query, binder));
     case "with":
-      for (const { id, alias, query: definition } of query.definitions) {
-        const plan = bindQuery(definition, binder);
+      for (const table of query.definitions) {
+        const { id, alias, recursion } = table;
+        const plan = recursion
+          ? located(binder, alias.at, () => bindRecursion(table, binder))
+          : bindQuery(table.query, binder);
         const relation = located(binder, alias.at, () => withAlias(relationOf(checkSize(plan, binder)), alias));
         binder.commonTables.set(id, { ...relation, depth: depthOf(binder), useCount: 0 });
       }

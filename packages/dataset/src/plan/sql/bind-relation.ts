@@ -30,13 +30,20 @@ export function bindRelation(relation: Relation, binder: Binder): BoundRelation 
   return located(binder, relation.at, () => {
     switch (relation.kind) {
       case "input": {
-        const { plan, columns } = relationOf(binder.inputs[relation.index] as ResolvedPlan, relation.name);
+        const { plan, columns } = relationOf(
+          binder.inputs[relation.index] as ResolvedPlan,
+          relation.name,
+          relation.qualifier,
+        );
         if (relation.showsAliases === true) return { plan, columns: [...columns, ...aliasedColumns(plan.schema)] };
         if (relation.isHeaderless !== true) return { plan, columns };
         return { plan, columns: columns.map((one) => ({ ...one, name: one.name.replace(/^column0*(?=\d+$)/, "_c") })) };
       }
-      case "commonTable":
-        return useCommonTable(binder.commonTables.get(relation.id) as BoundCommonTable, binder);
+      case "commonTable": {
+        const table = binder.commonTables.get(relation.id);
+        if (table !== undefined) return useCommonTable(table, binder);
+        throw new DatasetError("invalid-plan", `${relation.name} can read itself only after its last UNION ALL`);
+      }
       case "subquery":
         return relationOf(binder.bindQuery(relation.query, binder));
       case "values":

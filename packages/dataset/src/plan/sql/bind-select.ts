@@ -2,12 +2,14 @@ import { DatasetError } from "../../base/dataset-error.ts";
 import type { NamedValue } from "../analyze/analyze-expression.ts";
 import { asCondition } from "../analyze/resolve-call.ts";
 import { columnAt } from "../analyze/scope.ts";
+import type { Schema } from "../data-type.ts";
 import type { Expression, SortKeyExpression } from "../expression.ts";
 import type { GroupBy, Select } from "../parse/syntax-tree.ts";
+import { isEscaping } from "../physical/correlation.ts";
 import { isRandom } from "../physical/other-rows.ts";
 import type { Resolved, ResolvedPlan, ResolvedSortKey } from "../resolved-plan.ts";
-import { mapChildren, mapExpression } from "../walk-expression.ts";
-import { bindCondition, bindExpression, located } from "./bind-expression.ts";
+import { childrenOf, mapChildren, mapExpression } from "../walk-expression.ts";
+import { bindCondition, bindExpression, located, type Aliases } from "./bind-expression.ts";
 import { bindRelation } from "./bind-relation.ts";
 import { columnNameOf } from "./column-name.ts";
 import { generate, isGenerator, type GeneratorCall } from "./generators.ts";
@@ -45,7 +47,7 @@ interface SelectList {
   readonly generators: { readonly call: GeneratorCall; readonly at: number | undefined }[];
 }
 
-/** Lowers a `SELECT` to: filter, aggregation, filter, generators, projection, distinct, sort, and a projection without hidden sort keys. */
+/** Lowers a `SELECT` to: filter, aggregation, filter, generators, projection, filter, distinct, sort, and a projection without hidden columns. */
 export function bindSelect(given: Select, binder: Binder): ResolvedPlan {
   const { select, input, session } = bindTimeWindow(given, bindInput(given, binder), binder);
   const scope = scopeOf(input, binder);
@@ -58,6 +60,7 @@ export function bindSelect(given: Select, binder: Binder): ResolvedPlan {
   const having = select.having && bindHaving(select.having, scope, { aliases, keys: groups?.keys ?? [] });
   const visibleCount = outputs.length;
   const keys = bindOrderBy(select, scope, { outputs, aliases });
+  const qualify = bindQualify(select, scope, { outputs, aliases, keys: groups?.keys });
   const values = [...outputs.map(({ value }) => value), ...generators.map(({ call }) => call)];
   const isGrouped = groups !== undefined || having !== undefined || values.some(holdsAggregate);
   const grouping = isGrouped
@@ -71,9 +74,14 @@ export function bindSelect(given: Select, binder: Binder): ResolvedPlan {
   let plan = grouping?.plan() ?? input.plan;
   if (condition !== undefined) plan = filter(plan, condition);
   plan = projectGenerated(plan, calls, lifted);
-  if (select.isDistinct === true) plan = { kind: "distinct", input: plan, schema: plan.schema };
-  if (keys.length > 0) plan = { kind: "sort", input: plan, keys, schema: plan.schema };
-  return outputs.length === visibleCount ? plan : project(plan, columnsOf(plan).slice(0, visibleCount));
+  if (qualify !== undefined) plan = filter(plan, qualify(plan.schema));
+  const visible = (all: ResolvedPlan): ResolvedPlan =>
+    all.schema.length === visibleCount ? all : project(all, columnsOf(all).slice(0, visibleCount));
+  if (select.isDistinct === true) {
+    const rows = visible(plan);
+    plan = { kind: "distinct", input: rows, schema: rows.schema };
+  }
+  return visible(keys.length > 0 ? { kind: "sort", input: plan, keys, schema: plan.schema } : plan);
 }
 
 function bindInput({ from, where }: Select, binder: Binder): BoundRelation {
@@ -220,22 +228,71 @@ function computedOutputOf(key: Expression, scope: ColumnScope, outputs: readonly
   return column === undefined || isSameExpression(column, output.value) ? undefined : output;
 }
 
-/** In `HAVING` a key wins over an alias, and an alias over any other column. */
+/** After an aggregation a key wins over an alias, and an alias over any other column. */
+function hidesAllBut(keys: readonly Resolved[]): NonNullable<Aliases["hides"]> {
+  return (column) => {
+    const found = unlessAmbiguous(column);
+    return found === undefined || !keys.some((key) => isSameExpression(key, found));
+  };
+}
+
 function bindHaving(
   having: Expression,
   scope: ColumnScope,
   { aliases, keys }: { readonly aliases: readonly NamedValue[]; readonly keys: readonly Resolved[] },
 ): Resolved {
-  const hides = (column: () => Resolved | undefined): boolean => {
-    const found = unlessAmbiguous(column);
-    return found === undefined || !keys.some((key) => isSameExpression(key, found));
-  };
-  const value = bindExpression(having, scope, { values: aliases, hides, check: checkRepeatable });
+  const value = bindExpression(having, scope, { values: aliases, hides: hidesAllBut(keys), check: checkRepeatable });
   return located(scope.binder, having.written?.at, () => {
     if (holdsWindow(value))
       throw new DatasetError("invalid-plan", "HAVING cannot contain a window function; compute it in a subquery");
     return asCondition(value);
   });
+}
+
+/**
+ * Returns the condition of `QUALIFY` for the projection's schema, and appends the other values that it needs to `outputs`. It reuses a window
+ * of the select list, because a second one could break ties in another way. `keys` is undefined without `GROUP BY`.
+ */
+function bindQualify(
+  { qualify }: Select,
+  scope: ColumnScope,
+  { outputs, aliases, keys }: Names & { readonly keys: readonly Resolved[] | undefined },
+): ((schema: Schema) => Resolved) | undefined {
+  if (qualify === undefined) return undefined;
+  const at = qualify.written?.at;
+  const hides: Aliases["hides"] = keys ? hidesAllBut(keys) : (column) => unlessAmbiguous(column) === undefined;
+  const bound = bindExpression(qualify, scope, { values: aliases, hides, check: checkRepeatable });
+  const condition = located(scope.binder, at, () => {
+    if (holdsWindow(bound) || outputs.some(({ value }) => holdsWindow(value))) return asCondition(bound);
+    throw new DatasetError(
+      "invalid-plan",
+      "QUALIFY requires a window function in its condition or in the select list; use WHERE or HAVING",
+    );
+  });
+  const positions = new Map<Resolved, number>();
+  const place = (value: Resolved): void => {
+    if (value.kind === "literal") return;
+    // Spark rejects a window inside of IN in a projection.
+    if (value.kind === "inSubquery" && !isEscaping(value.plan)) return place(value.input);
+    const index = outputs.findIndex((output) => isSameExpression(output.value, value));
+    if (index !== -1) positions.set(value, index);
+    else if (readsInput(value) || keys?.some((key) => isSameExpression(key, value)))
+      positions.set(value, outputs.push({ name: `qualify ${outputs.length}`, value, at }) - 1);
+    else childrenOf(value).forEach(place);
+  };
+  place(condition);
+  return (schema) => {
+    const overOutputs = (one: Resolved): Resolved => {
+      const position = positions.get(one);
+      return position === undefined ? mapChildren(one, overOutputs) : columnAt(schema, position);
+    };
+    return overOutputs(condition);
+  };
+}
+
+/** True if the top of an expression cannot be computed after the projection. */
+function readsInput(one: Resolved): boolean {
+  return one.kind === "column" || one.kind === "window" || "plan" in one || aggregateLevelOf(one) !== undefined;
 }
 
 function unlessAmbiguous(column: () => Resolved | undefined): Resolved | undefined {
@@ -271,8 +328,7 @@ function bindOrderBy(
     const overOutputs = (one: Resolved): Resolved => {
       const index = visible.findIndex((output) => isSameExpression(output.value, one));
       if (index !== -1) return columnOf(index);
-      if (one.kind === "column" || one.kind === "window" || "plan" in one || aggregateLevelOf(one) !== undefined)
-        isComplete = false;
+      if (readsInput(one)) isComplete = false;
       return mapChildren(one, overOutputs);
     };
     const input = overOutputs(value);

@@ -14,6 +14,8 @@ export interface ScopeColumn {
   readonly name: string;
   /** Alias or name of its relation. */
   readonly table?: string | undefined;
+  /** The catalog and the database of its relation, as far as the text names them. */
+  readonly qualifier?: readonly string[] | undefined;
   /** Position in the plan. */
   readonly index: number;
   /** True if only a qualified name finds the column, as for a key of `USING` of one side. */
@@ -58,8 +60,8 @@ export function emptyScope(binder: Binder): ColumnScope {
 }
 
 /** Names the columns of a plan as its schema does. */
-export function relationOf(plan: ResolvedPlan, table?: string): BoundRelation {
-  return { plan, columns: plan.schema.map(({ name }, index) => ({ name, table, index })) };
+export function relationOf(plan: ResolvedPlan, table?: string, qualifier?: readonly string[]): BoundRelation {
+  return { plan, columns: plan.schema.map(({ name }, index) => ({ name, table, qualifier, index })) };
 }
 
 export function depthOf({ outer }: Binder): number {
@@ -70,23 +72,35 @@ export function isSameName(a: string | undefined, b: string | undefined): boolea
   return a !== undefined && b !== undefined && a.length === b.length && a.toLowerCase() === b.toLowerCase();
 }
 
+/** Returns the number of parts in which a name such as `shop.sales` agrees with the relation of a column. 0: a part differs. */
+function agreementOf({ table, qualifier = [] }: ScopeColumn, relation: readonly string[]): number {
+  const own = [...qualifier, table].slice(-relation.length);
+  return own.every((part, index) => isSameName(part, relation.at(index - own.length))) ? own.length : 0;
+}
+
+/** Returns the columns whose relations agree best with a name. */
+function columnsOfRelation(columns: readonly ScopeColumn[], relation: readonly string[]): readonly ScopeColumn[] {
+  const best = columns.reduce((most, column) => Math.max(most, agreementOf(column, relation)), 1);
+  return columns.filter((column) => agreementOf(column, relation) === best);
+}
+
 /** Finds the column that a path starts with. `fieldsFrom` is the position of the first field in the path. */
 export function matchColumn(
   columns: readonly ScopeColumn[],
   path: readonly string[],
 ): { readonly column: ScopeColumn; readonly fieldsFrom: number } | undefined {
-  const qualified = columns.filter(({ table, name }) => isSameName(name, path[1]) && isSameName(table, path[0]));
-  const found =
-    qualified.length > 0
-      ? qualified
-      : columns.filter(({ name, isHidden }) => isHidden !== true && isSameName(name, path[0]));
+  const candidatesAt = (position: number): readonly ScopeColumn[] => {
+    const named = columns.filter(({ name }) => isSameName(name, path[position]));
+    return position === 0
+      ? named.filter(({ isHidden }) => isHidden !== true)
+      : columnsOfRelation(named, path.slice(0, position));
+  };
+  // The name of the column follows that of its table, or comes first, or also follows a database and a catalog.
+  const position = path.length === 1 ? 0 : ([1, ...path.keys()].find((one) => candidatesAt(one).length > 0) ?? 0);
+  const found = candidatesAt(position);
   const [column] = found;
-  if (column === undefined) {
-    // The path may start with the database of a table.
-    const inner = path.length > 2 ? matchColumn(columns, path.slice(1)) : undefined;
-    return inner !== undefined && inner.fieldsFrom > 1 ? { ...inner, fieldsFrom: inner.fieldsFrom + 1 } : undefined;
-  }
-  if (found.every(({ index }) => index === column.index)) return { column, fieldsFrom: qualified.length > 0 ? 2 : 1 };
+  if (column === undefined) return undefined;
+  if (found.every(({ index }) => index === column.index)) return { column, fieldsFrom: position + 1 };
   throw new DatasetError(
     "ambiguous-column",
     `column ${JSON.stringify(path.join("."))} is ambiguous: it could be ${found.map(qualifiedName).join(" or ")}`,
@@ -99,12 +113,16 @@ function qualifiedName({ table, name }: ScopeColumn): string {
 
 /** Finds a column, or a field in it, among the columns of one query. */
 export function findColumn(
-  { schema, columns }: ColumnScope,
+  { schema, columns, binder }: ColumnScope,
   path: readonly string[],
   level: number = 0,
 ): Resolved | undefined {
   const found = matchColumn(columns, path);
   if (found === undefined) return undefined;
+  // `raw.shop.sales.id` means the `raw.shop.sales` of an enclosing query, and not the `sales` of this one.
+  const relation = path.slice(0, found.fieldsFrom - 1);
+  for (let { outer } = binder; outer !== undefined && relation.length > 1; outer = outer.binder.outer)
+    if (outer.columns.some((one) => agreementOf(one, relation) > agreementOf(found.column, relation))) return undefined;
   const column = { ...columnAt(schema, found.column.index), level } as Resolved;
   return path.slice(found.fieldsFrom).reduce(readField, column);
 }
@@ -134,9 +152,11 @@ export function unknownColumn(
 /** Returns the columns of `*`, `table.*` or `struct.*`, without those of `EXCEPT`. */
 export function expandStar(scope: ColumnScope, star: Star, level: number = 0): readonly NamedValue[] {
   const { path = [], except = [] } = star;
-  const isChosen = ({ table, isHidden }: ScopeColumn): boolean =>
-    path.length === 0 ? isHidden !== true : path.length === 1 && isSameName(table, path[0]);
-  const columns = scope.columns.filter(isChosen);
+  const isStruct = path.length > 1 && matchColumn(scope.columns, path) !== undefined;
+  const columns =
+    path.length === 0
+      ? scope.columns.filter(({ isHidden }) => isHidden !== true)
+      : columnsOfRelation(isStruct ? [] : scope.columns, path);
   if (columns.length > 0) {
     const excepted = except.map((one) => {
       const found = matchColumn(

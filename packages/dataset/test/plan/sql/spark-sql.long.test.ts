@@ -84,7 +84,6 @@ test("an error shows the line, the column, a caret and the nearest name", () => 
 
 test.each([
   ["insert into sales values (1)", "does not allow the statement to write"],
-  ["with recursive r as (select 1) select * from r", "WITH RECURSIVE is not supported"],
   ["select * from read_csv('x.csv')", "Spark SQL has no read_csv"],
   ["select * from 'x.csv'", "sqlReadsFiles"],
   ["select format_number(1, '0.0E0')", "without an exponent"],

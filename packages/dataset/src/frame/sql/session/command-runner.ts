@@ -1,5 +1,5 @@
 import type { QueryScope } from "../../../base/query-scope.ts";
-import type { Name, ReadingCommand, WritingCommand } from "../../../plan/parse/commands/command-tree.ts";
+import type { CommandOf, Name, ReadingCommand, WritingCommand } from "../../../plan/parse/commands/command-tree.ts";
 import type { TimeTravel } from "../../../plan/parse/syntax-tree.ts";
 import type { LinkedText, PlanNode } from "../../../plan/plan-node.ts";
 import type { TableTarget } from "../../session/frame-engine.ts";
@@ -39,13 +39,18 @@ export interface CommandRunner {
   readonly run: (command: ReadingCommand | WritingCommand, call: CommandCall) => Promise<PlanNode | undefined | void>;
   /** Returns the plan of a table or a stored view. undefined: there is none. */
   readonly planOfTable?: (lookup: NameLookup) => Promise<PlanNode | undefined>;
+  /** True if the warehouse has a table or a stored view, even one that cannot be read. */
+  readonly hasTable?: (lookup: Omit<NameLookup, "parents">) => Promise<boolean>;
   readonly findFunction?: (lookup: NameLookup) => Promise<FunctionText | undefined>;
   /** undefined: the engine writes its own tables. */
   readonly saveTable?: (plan: PlanNode, target: TableTarget, context: CommandContext) => Promise<void>;
   /** Returns the catalog and the database that an empty name stands for. */
   readonly currentDatabase: (scope: QueryScope) => Promise<Name>;
   /** Returns the name that the session keeps as its database. */
-  readonly use: (name: Name, scope: QueryScope) => Promise<Name>;
+  readonly use: (
+    command: CommandOf<"use" | "useCatalog">,
+    from: Pick<NameLookup, "database" | "scope">,
+  ) => Promise<Name>;
   /** Applies a setting. undefined: its default. */
   readonly set: (key: string, value: string | undefined, scope: QueryScope) => Promise<void>;
   /** Returns a setting that only the engine knows. */

@@ -1,6 +1,6 @@
 import type { QueryScope } from "../../../base/query-scope.ts";
 import { booleanType, stringType, type Field, type Schema } from "../../../plan/data-type.ts";
-import type { CommandOf } from "../../../plan/parse/commands/command-tree.ts";
+import type { CommandOf, Name } from "../../../plan/parse/commands/command-tree.ts";
 import type { PlanNode } from "../../../plan/plan-node.ts";
 import type { FrameSession } from "../../session/frame-session.ts";
 import { analyzeDefined } from "./link-text.ts";
@@ -33,11 +33,11 @@ export const describedColumns: Schema = ["col_name", "data_type", "comment"].map
   nullable: name === "comment",
 }));
 
-/** Returns the result of `SHOW` for the objects of a database. An empty database stands for the session. */
+/** Returns the result of `SHOW` for the objects of a database. `namespace` is its catalog and its name, or empty for the session. */
 export function listOf(
   session: FrameSession,
   { what, pattern = "*" }: CommandOf<"show">,
-  { database, names }: { readonly database: string; readonly names: readonly string[] },
+  { namespace, names }: { readonly namespace: Name; readonly names: readonly string[] },
 ): PlanNode {
   const shown = names
     .filter((name) =>
@@ -47,17 +47,17 @@ export function listOf(
         .some((one) => matches(name.toLowerCase(), one.trim())),
     )
     .sort();
-  if (what === "databases")
+  if (what === "databases" || what === "catalogs")
     return resultOf(
       session,
-      ["namespace"],
+      [what === "catalogs" ? "catalog" : "namespace"],
       shown.map((name) => [name]),
     );
   if (what === "functions")
     return resultOf(
       session,
       ["function"],
-      shown.map((name) => [database === "" ? name : `spark_catalog.${database}.${name}`]),
+      shown.map((name) => [[...namespace, name].join(".")]),
     );
   const columns = [
     "namespace",
@@ -67,7 +67,7 @@ export function listOf(
   return resultOf(
     session,
     columns,
-    shown.map((name) => [database, name, database === ""]),
+    shown.map((name) => [namespace[1] ?? "", name, namespace.length === 0]),
   );
 }
 

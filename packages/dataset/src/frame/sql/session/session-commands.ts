@@ -1,5 +1,5 @@
 import { DatasetError } from "../../../base/dataset-error.ts";
-import type { Command, CommandOf, Name } from "../../../plan/parse/commands/command-tree.ts";
+import type { Command, CommandOf } from "../../../plan/parse/commands/command-tree.ts";
 import { timeZoneKey } from "../../../plan/parse/commands/parse-session.ts";
 import { sparkTypeText } from "../../../plan/parse/parse-type.ts";
 import type { PlanNode } from "../../../plan/plan-node.ts";
@@ -33,7 +33,8 @@ export function runInSession(session: FrameSession, command: Command, text: Pars
     case "showSettings":
       return showSettings(session, command.key);
     case "use":
-      return useDatabase(session, command.name, text);
+    case "useCatalog":
+      return useDatabase(session, command, text);
     case "declare":
     case "setVariables":
       return assignVariables(session, command, text);
@@ -83,7 +84,7 @@ function runOnView(
   const { views, commands } = session.host.sql;
   if (command.kind === "createView" && command.mustExist === true)
     addView(session, createView(session, { name: view.name, query: command.query, text }), true);
-  else if (/^create|Database$|Function$/.test(command.kind)) return undefined;
+  else if (/^create|Catalog$|Database$|Function$/.test(command.kind)) return undefined;
   else if (command.kind === "dropView" || command.kind === "dropTable") views.delete(view.name.toLowerCase());
   else if (command.kind === "describeTable") return describePlan(session, view.plan);
   else if (command.kind === "showColumns")
@@ -188,12 +189,16 @@ function showSettings(session: FrameSession, key: string | undefined): PlanNode 
   );
 }
 
-function useDatabase({ host: { sql } }: FrameSession, name: Name, text: ParsedText): PlanNode {
+function useDatabase(
+  { host: { sql } }: FrameSession,
+  command: CommandOf<"use" | "useCatalog">,
+  text: ParsedText,
+): PlanNode {
   const [earlier, database] = [sql.database, (sql.database = new Assigned(sql.database))];
   return sql.commands.add(text.sql, async ({ scope }) => {
     const runner = await sql.runner();
     const left = earlier.value?.length === 0 ? await runner.currentDatabase(scope) : undefined;
-    const entered = await runner.use(name, scope);
+    const entered = await runner.use(command, { database: earlier.value ?? [], scope });
     // Views keep the database in which they were defined, so it needs its name from now on.
     if (left !== undefined && entered.length === 0) earlier.correct(left);
     database.assign(entered);

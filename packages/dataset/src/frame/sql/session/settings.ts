@@ -45,6 +45,16 @@ const knownValues: ReadonlyMap<string, readonly string[]> = new Map(
   Object.entries({ ...languageValues, ...engineValues }),
 );
 
+/** The defaults of the settings that are limits. -1 is no limit. */
+const limits = { "spark.sql.cteRecursionLevelLimit": "100", "spark.sql.cteRecursionRowLimit": "1000000" } as const;
+
+export type LimitKey = keyof typeof limits;
+
+export function limitOf(settings: Settings, key: LimitKey): number {
+  const limit = Number(settings.get(key) ?? limits[key]);
+  return limit === -1 ? Infinity : limit;
+}
+
 /** Returns a setting or its default, as it was written. */
 export function settingText(settings: Settings, key: string): string | undefined {
   return settings.get(key) ?? knownValues.get(key)?.[0];
@@ -57,7 +67,11 @@ export function settingOf(settings: Settings, key: keyof typeof languageValues |
 
 /** Rejects a value that would change results in a way that is not supported. Other keys are variables, or tune a cluster. */
 export function checkSetting(key: string, value: string, { isOnSpark }: { readonly isOnSpark: boolean }): void {
+  if (Object.hasOwn(limits, key) && !/^(-1|\d+)$/.test(value))
+    throw new DatasetError("invalid-argument", `the setting ${key} must be a non-negative integer or -1, got ${value}`);
   if (isOnSpark && !Object.hasOwn(languageValues, key)) return;
+  if (key === "spark.sql.defaultCatalog" && value !== "spark_catalog")
+    warnOnce("TUTTI_IGNORED_OPTION", `the setting ${key} has no effect in this process; run USE CATALOG ${value}`);
   const legacy = /(Policy|RebaseMode\w+)$/.test(key) ? ["CORRECTED", "EXCEPTION"] : ["false"];
   const values = knownValues.get(key) ?? (/^spark\.sql\.(legacy\.|.*RebaseMode)/.test(key) ? legacy : undefined);
   if (values?.some((one) => isSameName(one, value)) === false)
@@ -65,7 +79,7 @@ export function checkSetting(key: string, value: string, { isOnSpark }: { readon
       "invalid-argument",
       `the setting ${key}=${value} is not supported; it must be ${values.join(" or ")}`,
     );
-  const meant = [...knownValues.keys(), timeZoneKey, warehouseKey].find(
+  const meant = [...knownValues.keys(), ...Object.keys(limits), timeZoneKey, warehouseKey].find(
     (one) => one !== key && isSameName(one.replace(/^.*\.(?=\w{9})/, ""), key.replace(/^.*\.(?=\w{9})/, "")),
   );
   if (meant !== undefined && key.startsWith("spark."))

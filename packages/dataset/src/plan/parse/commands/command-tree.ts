@@ -1,6 +1,6 @@
 import type { DataType } from "../../data-type.ts";
 import type { Expression } from "../../expression.ts";
-import type { Query } from "../syntax-tree.ts";
+import type { Query, TimeTravel } from "../syntax-tree.ts";
 
 /** The parts of a name such as `shop.sales`. */
 export type Name = readonly string[];
@@ -109,6 +109,7 @@ export type DeltaCommand = { readonly name: Name; readonly alias?: string | unde
   | { readonly kind: "delete" | "optimize"; readonly where: Expression | undefined }
   | { readonly kind: "update"; readonly set: Assignments; readonly where: Expression | undefined }
   | { readonly kind: "vacuum"; readonly retentionHours: number | undefined; readonly dryRun: boolean }
+  | { readonly kind: "restore"; readonly asOf: TimeTravel }
   | {
       readonly kind: "merge";
       readonly source: Query;
@@ -125,7 +126,7 @@ export type SessionCommand =
   | { readonly kind: "set"; readonly key: string; readonly value: string | undefined }
   | { readonly kind: "resetAll" }
   | { readonly kind: "showSettings"; readonly key: string | undefined }
-  | { readonly kind: "use"; readonly name: Name }
+  | { readonly kind: "use" | "useCatalog"; readonly name: Name }
   | {
       readonly kind: "declare";
       readonly name: string;
@@ -143,13 +144,15 @@ export type SessionCommand =
 export type ReadingCommand =
   | {
       readonly kind: "show";
-      readonly what: "tables" | "views" | "databases" | "functions";
+      readonly what: "tables" | "views" | "databases" | "catalogs" | "functions";
       readonly database: Name | undefined;
       readonly pattern: string | undefined;
     }
   | { readonly kind: "showPartitions"; readonly name: Name; readonly partition: PartitionSpec }
   | { readonly kind: "showProperties"; readonly name: Name; readonly key: string | undefined }
   | { readonly kind: "showColumns" | "showCreateTable" | "describeDatabase"; readonly name: Name }
+  | { readonly kind: "describeDetail"; readonly name: Name }
+  | { readonly kind: "describeHistory"; readonly name: Name; readonly limit: number | undefined }
   | { readonly kind: "describeTable"; readonly name: Name; readonly isExtended: boolean }
   /** `name` is undefined for all tables. */
   | {
@@ -160,11 +163,16 @@ export type ReadingCommand =
 
 export type WritingCommand =
   | DeltaCommand
-  | ({ readonly kind: "createDatabase"; readonly name: Name; readonly ifExists: IfExists } & Pick<
+  | ({ readonly kind: "createDatabase" | "createCatalog"; readonly name: Name; readonly ifExists: IfExists } & Pick<
       TableClauses,
       "location" | "comment" | "properties"
     >)
-  | { readonly kind: "dropDatabase"; readonly name: Name; readonly isOptional: boolean; readonly cascades: boolean }
+  | {
+      readonly kind: "dropDatabase" | "dropCatalog";
+      readonly name: Name;
+      readonly isOptional: boolean;
+      readonly cascades: boolean;
+    }
   | (TableClauses & {
       readonly kind: "createTable";
       readonly name: Name;

@@ -24,11 +24,15 @@ export function parseDrop(parser: Parser): Command {
       name: parseSimpleName(parser).toLowerCase(),
     };
   }
-  const what = takeDatabaseWord(parser) ? "database" : parser.takeOne("table", "view", "function");
+  const what = takeDatabaseWord(parser) ? "database" : parser.takeOne("table", "view", "function", "catalog");
   if (what === undefined) return parseForeign(parser, `DROP ${parser.next.text.toUpperCase()}`);
   const target = { isOptional: parser.take("if", "exists"), name: parseName(parser) };
-  if (what === "database")
-    return { kind: "dropDatabase", ...target, cascades: parser.takeOne("cascade", "restrict") === "cascade" };
+  if (what === "database" || what === "catalog")
+    return {
+      kind: what === "catalog" ? "dropCatalog" : "dropDatabase",
+      ...target,
+      cascades: parser.takeOne("cascade", "restrict") === "cascade",
+    };
   parser.take("purge");
   return { kind: what === "table" ? "dropTable" : what === "view" ? "dropView" : "dropFunction", ...target };
 }

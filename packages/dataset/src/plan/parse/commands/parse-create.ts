@@ -29,7 +29,8 @@ export function parseCreate(parser: Parser): Command {
     const ifExists = parseIfExists(parser, isReplacing);
     return { kind: "createView", ifExists, name: parseName(parser), ...parseViewBody(parser) };
   }
-  if (takeDatabaseWord(parser)) return parseDatabase(parser);
+  if (takeDatabaseWord(parser)) return parseDatabase(parser, "createDatabase");
+  if (parser.take("catalog")) return parseDatabase(parser, "createCatalog");
   const isExternal = parser.take("external");
   if (!parser.take("table")) return parseForeign(parser, `CREATE ${parser.next.text.toUpperCase()}`);
   const table = parseTable(parser, isReplacing);
@@ -41,7 +42,7 @@ export function takeDatabaseWord(parser: Parser): boolean {
   return parser.takeOne("database", "schema", "namespace") !== undefined;
 }
 
-function parseDatabase(parser: Parser): Command {
+function parseDatabase(parser: Parser, kind: "createDatabase" | "createCatalog"): Command {
   const [ifExists, name] = [parseIfExists(parser, false), parseName(parser)];
   let [location, comment, properties]: [string | undefined, string | undefined, Properties] = [
     undefined,
@@ -49,11 +50,11 @@ function parseDatabase(parser: Parser): Command {
     {},
   ];
   for (;;) {
-    if (parser.take("location")) location = parseString(parser);
+    if (parser.take("location") || parser.take("managed", "location")) location = parseString(parser);
     else if (parser.take("comment")) comment = parseString(parser);
     else if (parser.take("with", "dbproperties") || parser.take("with", "properties"))
       properties = parseProperties(parser);
-    else return { kind: "createDatabase", name, ifExists, location, comment, properties };
+    else return { kind, name, ifExists, location, comment, properties };
   }
 }
 

@@ -2,13 +2,20 @@
 import { warnOnce } from "@tutti/stdx";
 import type { Expression } from "../../expression.ts";
 import { parseName, parsePath } from "../parse-name.ts";
-import { parseAlias, parseSource, withAlias } from "../parse-relation.ts";
+import { parseAlias, parseSource, parseTimeTravel, withAlias } from "../parse-relation.ts";
 import type { Parser } from "../parser.ts";
-import { selectAll } from "../syntax-tree.ts";
+import { selectAll, withTables } from "../syntax-tree.ts";
 import type { Assignments, Command, MergeClause, Name } from "./command-tree.ts";
 
 function parseTarget(parser: Parser): Name {
   return parser.next.kind === "text" ? ["delta", parser.text()] : parseName(parser);
+}
+
+/** A query of `WITH` hides the table of its name. */
+function parseChangedTable(parser: Parser): Name {
+  const [{ at }, name] = [parser.next, parseName(parser)];
+  if (!parser.commonTables.some((one) => one.name === name.join(".").toLowerCase())) return name;
+  throw parser.error(`${name.join(".")} is a query of WITH, but the statement requires a table`, at);
 }
 
 function parseWhere(parser: Parser): Expression | undefined {
@@ -25,11 +32,11 @@ function parseAssignments(parser: Parser): Assignments {
 
 export function parseDelete(parser: Parser): Command {
   parser.need("from");
-  return { kind: "delete", name: parseName(parser), alias: parseAlias(parser), where: parseWhere(parser) };
+  return { kind: "delete", name: parseChangedTable(parser), alias: parseAlias(parser), where: parseWhere(parser) };
 }
 
 export function parseUpdate(parser: Parser): Command {
-  const [name, alias] = [parseName(parser), parser.sees("set") ? undefined : parseAlias(parser)];
+  const [name, alias] = [parseChangedTable(parser), parser.sees("set") ? undefined : parseAlias(parser)];
   parser.need("set");
   return { kind: "update", name, alias, set: parseAssignments(parser), where: parseWhere(parser) };
 }
@@ -37,15 +44,16 @@ export function parseUpdate(parser: Parser): Command {
 export function parseMerge(parser: Parser): Command {
   const mergesSchema = parser.take("with", "schema", "evolution");
   parser.need("into");
-  const [name, alias] = [parseName(parser), parseAlias(parser)];
+  const [name, alias] = [parseChangedTable(parser), parseAlias(parser)];
   parser.need("using");
   const from = withAlias(parser, parseSource(parser));
-  const sourceAlias = from.kind === "alias" ? from.alias.name : from.kind === "input" ? from.name : undefined;
+  const sourceAlias = from.kind === "alias" ? from.alias.name : "name" in from ? from.name : undefined;
   parser.need("on");
   const on = parser.expression();
   const clauses = [parseMergeClause(parser)];
   while (parser.sees("when")) clauses.push(parseMergeClause(parser));
-  return { kind: "merge", name, alias, source: selectAll(from), sourceAlias, mergesSchema, on, clauses };
+  const source = withTables(parser.leadingTables, selectAll(from));
+  return { kind: "merge", name, alias, source, sourceAlias, mergesSchema, on, clauses };
 }
 
 function parseMergeClause(parser: Parser): MergeClause {
@@ -89,4 +97,23 @@ export function parseVacuum(parser: Parser): Command {
   const retentionHours = parser.take("retain") ? Number(parser.advance().text) : undefined;
   if (retentionHours !== undefined) parser.need("hours");
   return { kind: "vacuum", name, retentionHours, dryRun: parser.take("dry", "run") };
+}
+
+export function parseRestore(parser: Parser): Command {
+  parser.take("table");
+  const name = parseTarget(parser);
+  parser.take("to");
+  return { kind: "restore", name, asOf: parseTimeTravel(parser) };
+}
+
+/** Reads `DESCRIBE HISTORY` or `DESCRIBE DETAIL`. undefined: it is another `DESCRIBE`. */
+export function parseDescribeDelta(parser: Parser): Command | undefined {
+  if (!parser.isName(1) && parser.peek(1).kind !== "text") return undefined;
+  if (parser.take("detail")) return { kind: "describeDetail", name: parseTarget(parser) };
+  if (!parser.take("history")) return undefined;
+  return {
+    kind: "describeHistory",
+    name: parseTarget(parser),
+    limit: parser.take("limit") ? parser.count() : undefined,
+  };
 }

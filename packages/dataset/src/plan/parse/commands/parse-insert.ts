@@ -1,28 +1,27 @@
 import { parseName } from "../parse-name.ts";
-import { parseCommonTables, parseQueryOver } from "../parse-query.ts";
+import { parseQueryOver } from "../parse-query.ts";
 import { parseFrom } from "../parse-relation.ts";
 import type { Parser } from "../parser.ts";
 import type { Command, DirectoryInsert, Insert, TableInsert } from "./command-tree.ts";
 import { parseExpressionText, parsePartitionSpec, parseString } from "./parse-clauses.ts";
 import { parseTableClauses } from "./parse-table-clauses.ts";
 
-/** True if an `INSERT` comes next, also after `WITH` or `FROM`. */
+/** True if an `INSERT` comes next, also after `FROM`. */
 export function startsInsert(parser: Parser): boolean {
-  if (!parser.sees("with") && !parser.sees("from")) return parser.sees("insert");
+  if (!parser.sees("from")) return parser.sees("insert");
   return parser.tokens.some((_, offset) => parser.startsInsert(offset));
 }
 
 /** Reads `INSERT`, or several after a shared `FROM`. */
 export function parseInserts(parser: Parser): Command {
-  const definitions = parser.take("with") ? parseCommonTables(parser) : [];
   const from = parser.take("from") ? parseFrom(parser) : undefined;
   const inserts: Insert[] = [];
   do {
     const { at } = parser.next;
     const target = parseTarget(parser);
     const head = [at, parser.next.at] as const;
-    const body = from === undefined ? parser.query() : parseQueryOver(parser, from);
-    inserts.push({ ...target, head, query: definitions.length === 0 ? body : { kind: "with", definitions, body } });
+    const query = from === undefined ? parser.query() : parseQueryOver(parser, from);
+    inserts.push({ ...target, head, query });
   } while (from !== undefined && parser.sees("insert"));
   return { kind: "insert", inserts };
 }

@@ -40,8 +40,9 @@ export function parseSetting(sql: string): Command | undefined {
 
 export const severalStatements = "the text must have one statement, got several; use runSqlScript";
 
-/** Reads `SET TIME ZONE` or `SET VAR` after the first word. */
+/** Reads `SET TIME ZONE`, `SET CATALOG` or `SET VAR` after the first word. */
 export function parseSet(parser: Parser): Command {
+  if (parser.take("catalog")) return parseUseCatalog(parser);
   if (parser.take("time", "zone"))
     return { kind: "set", key: timeZoneKey, value: parser.take("local") ? "LOCAL" : parseString(parser) };
   if (parser.takeOne("var", "variable") === undefined)
@@ -72,9 +73,14 @@ export function parseDeclare(parser: Parser): Command {
 }
 
 export function parseUse(parser: Parser): Command {
-  if (parser.isName(1) && parser.sees("catalog")) return parseForeign(parser, "USE CATALOG");
+  const isOneName = parser.peek(1).kind === "end" || parser.isAt(1, ";") || parser.isAt(1, ".");
+  if (!isOneName && parser.take("catalog")) return parseUseCatalog(parser);
   if (parser.isName(1)) takeDatabaseWord(parser);
   return { kind: "use", name: parseName(parser) };
+}
+
+function parseUseCatalog(parser: Parser): Command {
+  return { kind: "useCatalog", name: parser.isName() ? parseName(parser) : [parseString(parser)] };
 }
 
 export function parseCache(parser: Parser): Command {

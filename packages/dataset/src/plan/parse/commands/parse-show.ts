@@ -5,6 +5,7 @@ import { selectAll } from "../syntax-tree.ts";
 import type { Command, Name, Statement } from "./command-tree.ts";
 import { parseForeign, parsePartitionSpec, parsePropertyKey, parseString } from "./parse-clauses.ts";
 import { takeDatabaseWord } from "./parse-create.ts";
+import { parseDescribeDelta } from "./parse-delta.ts";
 
 function parseContainer(parser: Parser): Name | undefined {
   return parser.takeOne("in", "from") === undefined ? undefined : parseName(parser);
@@ -31,7 +32,7 @@ export function parseShow(parser: Parser): Command {
     ? "databases"
     : parser.take("user", "functions")
       ? "functions"
-      : parser.takeOne("tables", "views");
+      : parser.takeOne("tables", "views", "catalogs");
   if (what === undefined) return parseForeign(parser, `SHOW ${parser.next.text.toUpperCase()}`);
   return {
     kind: "show",
@@ -45,8 +46,9 @@ export function parseShow(parser: Parser): Command {
 export function parseDescribe(parser: Parser): Statement {
   if (parser.take("query") || parser.sees("(") || (!parser.sees("table") && parser.startsQuery()))
     return { kind: "describe", query: parser.query() };
-  if (parser.isName(1) && ["function", "history", "detail"].some((word) => parser.sees(word)))
-    return parseForeign(parser, `DESCRIBE ${parser.next.text.toUpperCase()}`);
+  const ofDelta = parseDescribeDelta(parser);
+  if (ofDelta !== undefined) return ofDelta;
+  if (parser.isName(1) && parser.sees("function")) return parseForeign(parser, "DESCRIBE FUNCTION");
   const isDatabase = parser.isName(1) && takeDatabaseWord(parser);
   parser.take("table");
   const isExtended = parser.isName(1) && parser.takeOne("extended", "formatted") !== undefined;
