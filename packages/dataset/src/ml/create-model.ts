@@ -39,15 +39,20 @@ export function stepsOf(stage: object): readonly Step[] | undefined {
 }
 
 /** Creates a model of plain data, whose fields it has, too. `version`: the first format that can hold the data. `M` has the types. */
-export function createModel<M>(data: object, makeSteps: () => readonly Step[], version: number = 1): M {
-  return createTransformer<M>(makeSteps, { ...data, toJSON: () => ({ version, ...data }) });
+export function createModel<M>(
+  operation: string,
+  data: object,
+  makeSteps: () => readonly Step[],
+  version: number = 1,
+): M {
+  return createTransformer<M>(operation, makeSteps, { ...data, toJSON: () => ({ version, ...data }) });
 }
 
 /** Creates a transformer with these other members. Makes the steps when they are first needed. `T` has the types. */
-export function createTransformer<T>(makeSteps: () => readonly Step[], others: object = {}): T {
+export function createTransformer<T>(operation: string, makeSteps: () => readonly Step[], others: object = {}): T {
   let made: readonly Step[] | undefined;
   let predictor: StageFunctions["predict"] | undefined;
-  const steps = (): readonly Step[] => (made ??= makeSteps());
+  const steps = (): readonly Step[] => (made ??= makeSteps().map((step) => ({ ...step, operation })));
   const functions: StageFunctions = {
     transform(frame) {
       planOf("transform", frame);
@@ -98,7 +103,12 @@ export function describeData(data: unknown): string {
 }
 
 /** The kinds that have a second format: with a tokenizer's rule, with several classes, and with vectors. */
-const kindsOfVersion2: ReadonlySet<unknown> = new Set(["pipeline", "logistic-regression", "standard-scaler"]);
+const kindsOfVersion2: ReadonlySet<unknown> = new Set([
+  "pipeline",
+  "logistic-regression",
+  "standard-scaler",
+  "imputer",
+]);
 
 export function checkVersion({ kind, version = 1 }: { readonly kind?: unknown; readonly version?: unknown }): void {
   const versionMax = kindsOfVersion2.has(kind) ? 2 : 1;

@@ -77,4 +77,33 @@ export { tokenizer } from "./features/tokenizer.ts";
 export { trainTestSplit, type SplitOptions } from "./evaluation/train-test-split.ts";
 export type { ClassTreeData, RegressionTreeData, TreeOptions } from "./trees/tree-estimator.ts";
 export type { TreeLeaf, TreeNode, TreeSplit } from "./trees/tree.ts";
-export { vectorAssembler } from "./features/vector-assembler.ts";
+export { vectorAssembler, type VectorAssemblerOptions } from "./features/vector-assembler.ts";
+export {
+  bisectingKMeans,
+  type BisectingKMeansModel,
+  type BisectingKMeansModelData,
+  type BisectingKMeansOptions,
+} from "./models/bisecting-k-means.ts";
+export type { ClusterSplit } from "./steps/model-steps.ts";
+export type { PenaltyOptions } from "./models/penalty.ts";
+export { bucketizer, type BucketizerOptions } from "./features/bucketizer.ts";
+export {
+  countVectorizer,
+  type CountVectorizerModel,
+  type CountVectorizerModelData,
+  type CountVectorizerOptions,
+} from "./features/count-vectorizer.ts";
+export { idf, type IdfModel, type IdfModelData, type IdfOptions } from "./features/idf.ts";
+export {
+  minMaxScaler,
+  type MinMaxScalerModel,
+  type MinMaxScalerModelData,
+  type MinMaxScalerOptions,
+} from "./features/min-max-scaler.ts";
+export { normalizer, type NormalizerOptions } from "./features/normalizer.ts";
+export {
+  quantileDiscretizer,
+  type QuantileModel,
+  type QuantileModelData,
+  type QuantileOptions,
+} from "./features/quantile-discretizer.ts";

@@ -1,4 +1,4 @@
-import type { ForeignOption, OptionNames } from "@tutti/stdx";
+import type { OptionNames } from "@tutti/stdx";
 import { optionChecker, type CheckerRules, type OptionChecker } from "../base/option-checker.ts";
 import type { FitOptions } from "./stage.ts";
 
@@ -38,6 +38,16 @@ const peerNames: Readonly<Record<string, readonly string[]>> = {
   words: ["stopWords", "stop_words"],
   isMultinomial: ["family", "multi_class"],
   isSparse: ["sparse", "sparse_output"],
+  rowsMin: ["minDF", "minDocFreq", "min_df"],
+  rowsMax: ["maxDF", "max_df"],
+  countMin: ["minTF"],
+  isBinary: ["binary"],
+  invalid: ["handleInvalid", "unseen"],
+  bucketCount: ["numBuckets", "n_bins"],
+  p: ["norm"],
+  min: ["feature_range"],
+  splitRowsMin: ["minDivisibleClusterSize"],
+  isStandardized: ["standardization"],
   testShare: ["test_size"],
 };
 
@@ -52,10 +62,3 @@ export function mlOptionChecker<Options extends object>(
 }
 
 export const checkFitOptions: OptionChecker<FitOptions> = optionChecker<FitOptions>({ signal: true });
-
-/** Spark's penalty in linear models. To ignore it would fit a model without a penalty. */
-export const regParam: ForeignOption<{ readonly ridge?: number }> = {
-  use: "ridge",
-  remedy: "use ridge, which has the scale of scikit-learn",
-  isHarmful: (value) => Number(value) !== 0,
-};

@@ -20,15 +20,15 @@ import type { Resolved } from "./resolved-plan.ts";
 
 /** Rejects the casts that Spark's ANSI mode rejects. */
 export function checkCast(from: DataType, to: DataType): void {
-  if (isAllowed(from, to)) return;
+  if (canCast(from, to)) return;
   throw new DatasetError("type-mismatch", `cannot cast ${typeText(from)} to ${typeText(to)}`);
 }
 
-function isAllowed(from: DataType, to: DataType): boolean {
+export function canCast(from: DataType, to: DataType): boolean {
   if (from.kind === "null" || isVariant(from) || to.kind === "string") return true;
   if (from.kind === to.kind) {
     const [parts, targets] = [partTypesOf(from), partTypesOf(to)];
-    return parts.length === targets.length && parts.every((part, index) => isAllowed(part, targets[index] ?? part));
+    return parts.length === targets.length && parts.every((part, index) => canCast(part, targets[index] ?? part));
   }
   if (from.kind === "string") return !isNested(to) && to.kind !== "null";
   if (isNumeric(from) || from.kind === "boolean")

@@ -111,12 +111,14 @@ export interface LinkedText<Input = PlanNode> {
   readonly undefinedVariable?: Error | undefined;
 }
 
-/** A plan that depends on a catalog or a command. The first query that needs it fills the slot. */
+/** A plan that depends on a catalog, a command or the columns of its input. The first query that needs it fills the slot. */
 export interface DeferredNode {
   readonly kind: "deferred";
   readonly slot: { plan?: PlanNode };
   /** The inputs that are known before. */
   readonly inputs: readonly PlanNode[];
+  /** True if the plan only adds columns to its single input. */
+  readonly isNarrow?: boolean;
 }
 
 /** How rows are divided among files, or among the partitions of an RDD. */

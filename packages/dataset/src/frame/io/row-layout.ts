@@ -31,7 +31,7 @@ export function layoutOf(plan: PlanNode): RowLayout | undefined {
 }
 
 function isNarrow(node: PlanNode): boolean {
-  return node.kind === "sql" || node.kind === "sparkSql" ? node.isNarrow === true : narrowKinds.has(node.kind);
+  return "isNarrow" in node ? node.isNarrow === true : narrowKinds.has(node.kind);
 }
 
 function inputsOf(node: PlanNode): readonly PlanNode[] {
@@ -42,7 +42,7 @@ function inputsOf(node: PlanNode): readonly PlanNode[] {
       ...node.views.filter(({ name }) => text.includes(name.toLowerCase())).map((view) => view.plan),
     ];
   }
-  if (node.kind === "sparkSql") return node.inputs;
+  if (node.kind === "sparkSql" || (node.kind === "deferred" && isNarrow(node))) return node.inputs;
   return "input" in node ? [node.input] : "left" in node ? [node.left, node.right] : [];
 }
 

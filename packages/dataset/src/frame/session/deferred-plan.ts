@@ -22,11 +22,15 @@ export function whenLoaded<T, R>(parts: readonly Eventual<T>[], make: (...values
 
 const loads = new WeakMap<DeferredNode["slot"], Load<PlanNode>>();
 
-export function deferredNode(plan: Eventual<PlanNode>, inputs: readonly PlanNode[] = []): PlanNode {
+export function deferredNode(
+  plan: Eventual<PlanNode>,
+  inputs: readonly PlanNode[] = [],
+  traits: Pick<DeferredNode, "isNarrow"> = {},
+): PlanNode {
   if (!isLoad(plan)) return plan;
   const slot = {};
   loads.set(slot, plan);
-  return Object.freeze({ kind: "deferred", slot, inputs });
+  return Object.freeze({ kind: "deferred", slot, inputs, ...traits });
 }
 
 export function isDeferred(value: object): value is DeferredNode {

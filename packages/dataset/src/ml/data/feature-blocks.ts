@@ -1,18 +1,14 @@
-import { DatasetError } from "../../base/dataset-error.ts";
-import type { Column } from "../../frame/columns/column.ts";
 import { sessionOf } from "../../frame/data-frame-handle.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
-import { planOf } from "../../frame/frame-plan.ts";
 import { size } from "../../frame/functions/collection-functions.ts";
 import { col } from "../../frame/functions/core-functions.ts";
-import { indexOfName } from "../../plan/analyze/scope.ts";
-import { isNumeric, typeText, type DataType, type Field, type Schema } from "../../plan/data-type.ts";
 import type { FitOptions } from "../stage.ts";
-import { chainOf } from "../steps/step-chain.ts";
+import { checkColumns, type CheckedColumns } from "../steps/step-chain.ts";
 import { planSteps, writerOf } from "../steps/step-program.ts";
+import type { StepInput } from "../steps/step.ts";
 import type { SparseVector } from "../steps/vector.ts";
 import { blocksOf, type Blocks } from "./blocks.ts";
-import { featureInputs, featureNames, shapesOf, widthOf, type FeatureList } from "./feature-columns.ts";
+import { anyFeatures, featureInputs, featureNames, shapesOf, widthOf, type FeatureList } from "./feature-columns.ts";
 import { readNumbers, readThroughSteps } from "./read-batches.ts";
 import { emptyFrame } from "./read-moments.ts";
 
@@ -33,6 +29,8 @@ export interface FeatureBlocks extends Blocks {
 
 /** The columns to read. */
 export interface BlockColumns {
+  /** The function that users call, for errors. */
+  readonly operation: string;
   readonly frame: unknown;
   /** Columns of numbers or vectors. */
   readonly features?: readonly string[];
@@ -57,21 +55,21 @@ export async function withBlocks<R>(
   { signal }: FitOptions,
   use: (blocks: FeatureBlocks) => Promise<R>,
 ): Promise<R> {
-  const { features = [], numbers = [], weight, allowsMissing = false, isKept = false } = columns;
-  planOf("fit", columns.frame);
+  const { operation, features = [], numbers = [], weight, allowsMissing = false, isKept = false } = columns;
   const frame = columns.frame as DataFrame;
   const others = weight === undefined ? numbers : [...numbers, weight];
-  const list = await sizeFeatures(frame, { features, numbers: others }, signal);
+  const inputs = [...anyFeatures(features), ...featureInputs({ features: others })];
+  const checked = await checkColumns(frame, { operation, inputs, isStrict: true });
+  const list = await sizeFeatures({ ...checked, inputs: checked.inputs.slice(0, features.length) }, signal);
   const names = [...featureNames(list), ...numbers];
   const hasVectors = list.vectorSizes !== undefined;
   const isSparse = columns.isSparse ?? (hasVectors && widthOf(list) > denseWidthMax);
-  const wanted = [...featureInputs(list), ...featureInputs({ features: others })];
-  const hasKernels = planSteps(chainOf(frame).steps, wanted).used.some(({ isSmall }) => !isSmall);
+  const hasKernels = planSteps(checked.steps, checked.inputs).used.some(({ isSmall }) => !isSmall);
   const shapes = [...shapesOf(list), ...shapesOf({ features: numbers.slice(0, -1) })];
   const layout = { shapes, label: numbers.at(-1), weight, isSparse, allowsMissing };
   const rdd =
     isSparse || hasVectors || hasKernels || weight !== undefined
-      ? await readThroughSteps(frame, wanted, { layout, signal })
+      ? await readThroughSteps(checked, { layout, signal })
       : await readNumbers(frame, names, signal);
   const read = blocksOf(rdd, signal);
   const kept = (typeof isKept === "boolean" ? isKept : isKept(widthOf(list))) ? read.keep() : undefined;
@@ -84,55 +82,38 @@ export async function withBlocks<R>(
   }
 }
 
-/** Checks the types of the columns, and finds the lengths of the vectors: from their steps, or in the first row that has them. */
-async function sizeFeatures(
-  frame: DataFrame,
-  { features, numbers }: Required<Pick<BlockColumns, "features" | "numbers">>,
-  signal: FitOptions["signal"],
-): Promise<FeatureList> {
-  const schema = await frame.schema();
-  const { steps } = chainOf(frame);
-  for (const name of numbers) checkType(schema, name, isNumber);
+/** Finds the lengths of the vectors among the inputs. */
+async function sizeFeatures(checked: CheckedColumns, signal: FitOptions["signal"]): Promise<FeatureList> {
+  const { inputs } = checked;
+  const features = inputs.map(({ name }) => name);
   const sizes: [string, number][] = [];
-  const sparseFeatures: string[] = [];
-  for (const name of features) {
-    const type = checkType(schema, name, (one) => isNumber(one) || isVector(one));
-    if (isNumber(type)) continue;
-    if (type.kind === "struct") sparseFeatures.push(name);
-    const length = type.kind === "struct" ? col<SparseVector>(name).field("size") : size(col<readonly number[]>(name));
-    sizes.push([name, steps[writerOf(steps, name)]?.size ?? (await firstOf(frame, { name, length }, signal))]);
-  }
+  for (const input of inputs)
+    if (input.kind !== "number") sizes.push([input.name, await sizeOf(input, checked, signal)]);
   if (sizes.length === 0) return { features };
+  const sparseFeatures = inputs.filter(({ kind }) => kind === "sparse").map(({ name }) => name);
   return { features, vectorSizes: Object.fromEntries(sizes), ...(sparseFeatures.length > 0 && { sparseFeatures }) };
 }
 
-async function firstOf(
-  frame: DataFrame,
-  { name, length }: { readonly name: string; readonly length: Column<number> },
+/** Returns the number of entries of a column: from its step, or in the first row that has a vector. */
+async function sizeOf(
+  { name, kind }: StepInput,
+  { base, steps }: Pick<CheckedColumns, "base" | "steps">,
   signal: FitOptions["signal"],
 ): Promise<number> {
-  const found = await frame
+  if (kind === "number") return 1;
+  const index = writerOf(steps, name);
+  const writer = steps[index];
+  if (writer?.size !== undefined) return writer.size;
+  if (writer !== undefined) {
+    let sum = 0;
+    for (const input of writer.inputs) sum += await sizeOf(input, { base, steps: steps.slice(0, index) }, signal);
+    return sum;
+  }
+  const length = kind === "sparse" ? col<SparseVector>(name).field("size") : size(col<readonly number[]>(name));
+  const found = await base
     .filter(col(name).isNotNull())
     .select(length.as("length"))
     .first(signal && { signal });
   if (found === undefined) throw emptyFrame([name]);
   return Number(found.length);
-}
-
-export function checkType(schema: Schema, name: string, fits: (type: DataType) => boolean): DataType {
-  const { type } = schema[indexOfName(schema, name)] as Field;
-  if (fits(type)) return type;
-  throw new DatasetError(
-    "type-mismatch",
-    `column ${JSON.stringify(name)} must be numeric, got ${typeText(type)}; cast it, index it with stringIndexer, or omit it`,
-  );
-}
-
-export function isNumber(type: DataType): boolean {
-  return isNumeric(type) || type.kind === "boolean";
-}
-
-function isVector(type: DataType): boolean {
-  if (type.kind === "struct") return type.fields.map(({ name }) => name).join() === "size,indices,values";
-  return type.kind === "array" && isNumeric(type.element);
 }

@@ -38,6 +38,11 @@ export function featureInputs(list: FeatureList): StepInput[] {
   }));
 }
 
+/** Returns inputs that accept numbers and both forms of vectors. */
+export function anyFeatures(names: readonly string[]): StepInput[] {
+  return names.map((name) => ({ name, kind: "feature" }));
+}
+
 /** Returns the parts of a model's step that follow from its features. `termCount`: the size of its expressions. */
 export function featureStep(
   list: FeatureList,

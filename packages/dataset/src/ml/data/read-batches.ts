@@ -9,9 +9,9 @@ import type { Rdd } from "../../rdd/rdd.ts";
 import type { TransformationsHandle } from "../../rdd/transformations-handle.ts";
 import type { RowLayout } from "../kernels/row-operator.ts";
 import type { FitOptions } from "../stage.ts";
-import { chainOf, inputColumns } from "../steps/step-chain.ts";
+import type { CheckedColumns } from "../steps/step-chain.ts";
 import { planSteps } from "../steps/step-program.ts";
-import type { StepInput } from "../steps/step.ts";
+import { inputColumn } from "../steps/input-rules.ts";
 import { numberColumn } from "./feature-columns.ts";
 import { mlTools } from "./task-tools.ts";
 
@@ -28,13 +28,11 @@ export async function readNumbers(frame: DataFrame, names: readonly string[], si
  * words in the only column.
  */
 export async function readThroughSteps(
-  frame: DataFrame,
-  wanted: readonly StepInput[],
+  { base, steps, inputs }: CheckedColumns,
   { layout, signal }: { readonly layout?: RowLayout; readonly signal: Signal },
 ): Promise<Rdd<unknown>> {
-  const { base, steps } = chainOf(frame);
-  const { program } = planSteps(steps, wanted);
-  const columns = inputColumns(program, await base.schema()).map(({ column }) => column);
+  const { program } = planSteps(steps, inputs);
+  const columns = program.inputs.map(inputColumn);
   return await readBatches(base, columns, { open: openRows(new Uint8Array(serialize(program)), layout), signal });
 }
 

@@ -1,7 +1,6 @@
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { Column } from "../../frame/columns/column.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
-import { planOf } from "../../frame/frame-plan.ts";
 import { arrayPosition } from "../../frame/functions/collection-functions.ts";
 import { call, col, lit, when } from "../../frame/functions/core-functions.ts";
 import { array, coalesce, concat, raiseError } from "../../frame/functions/special-functions.ts";
@@ -12,25 +11,26 @@ import { doubleOf } from "./feature-columns.ts";
 import { emptyFrame } from "./read-moments.ts";
 import { unseenTexts, type Labels, type Unseen } from "../steps/label-steps.ts";
 import type { FitOptions } from "../stage.ts";
+import { checkColumns } from "../steps/step-chain.ts";
 
 /** More labels are rejected, because this process and each task have them all in memory. */
 const labelsMax = 1_000_000;
 
-export function checkUnseen(operation: string, unseen: unknown): void {
+export function checkUnseen(operation: string, unseen: unknown, option: string = "unseen"): void {
   if (unseen === "error" || unseen === "null" || unseen === "other") return;
   throw new DatasetError(
     "invalid-argument",
-    `${operation}: unseen must be "error", "null" or "other", got ${shorten(unseen)}`,
+    `${operation}: ${option} must be "error", "null" or "other", got ${shorten(unseen)}`,
   );
 }
 
 /** Reads the labels of a column as texts. The most frequent label comes first, and labels with equal counts are in order. */
 export async function readLabels(
   frame: unknown,
-  { name, unseen }: { readonly name: string; readonly unseen: Unseen },
+  { operation, name, unseen }: { readonly operation: string; readonly name: string; readonly unseen: Unseen },
   { signal }: FitOptions,
 ): Promise<Labels> {
-  planOf("fit", frame);
+  await checkColumns(frame, { operation, inputs: [{ name, kind: "label" }] });
   const text = call<string | null>("as_string", col(name)).as("label");
   const counts = (frame as DataFrame)
     .select(text)

@@ -1,6 +1,7 @@
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { FeatureBlocks } from "./feature-blocks.ts";
 import { mergeMoments, type Moments } from "../kernels/moments.ts";
+import { mergeRanges, type Ranges } from "../kernels/ranges.ts";
 
 /** The moments of more columns would exceed 32 MiB. */
 export const momentsWidthMax = 2048;
@@ -11,6 +12,13 @@ export async function readMoments(blocks: FeatureBlocks): Promise<Moments> {
   const moments = mergeMoments(await blocks.run(blocks.isSparse ? "sparseMoments" : "moments", { width }), width);
   if (moments.rowCount === 0) throw emptyFrame(blocks.names);
   return moments;
+}
+
+/** Computes the ranges of sparse blocks without a label. No rows are an error. */
+export async function readRanges(blocks: FeatureBlocks): Promise<Ranges> {
+  const parts = await blocks.run("ranges", { featureCount: blocks.names.length });
+  if (parts.every(({ rowCount }) => rowCount === 0)) throw emptyFrame(blocks.names);
+  return parts.reduce(mergeRanges);
 }
 
 export function emptyFrame(names: readonly string[]): DatasetError {

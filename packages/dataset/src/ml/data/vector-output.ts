@@ -1,5 +1,5 @@
 import { arrayOf, doubleType } from "../../plan/data-type.ts";
-import { sparseType } from "../steps/step-chain.ts";
+import { sparseType } from "../steps/input-rules.ts";
 import type { Step } from "../steps/step.ts";
 import type { SparseVector } from "../steps/vector.ts";
 

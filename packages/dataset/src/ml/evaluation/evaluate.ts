@@ -48,7 +48,7 @@ export async function evaluateRegression<
 ): Promise<RegressionScores> {
   checkRegressionOptions("evaluateRegression", options);
   const names = [options.label, comparedColumn(options.label, options.prediction, "prediction")];
-  return await withBlocks({ frame, numbers: names }, options, async (blocks) => {
+  return await withBlocks({ operation: "evaluateRegression", frame, numbers: names }, options, async (blocks) => {
     const parts = await blocks.run("errors", undefined);
     const { rowCount, means, products } = mergeMoments(parts, names.length);
     if (rowCount === 0) throw emptyFrame(names);
@@ -95,33 +95,37 @@ export async function evaluateClassification<
 ): Promise<ClassificationScores> {
   checkClassificationOptions("evaluateClassification", options);
   const names = [comparedColumn(options.label, options.probability, "probability"), options.label];
-  return await withBlocks({ frame, numbers: names, isKept: true }, options, async (blocks) => {
-    checkTwoClasses(blocks, (await readClasses(blocks)).classes);
-    const classCount =
-      options.probability === undefined ? await readClassCount(frame as unknown as DataFrame, options) : 0;
-    if (classCount > 2) warnOfMoreClasses(classCount);
-    // A model with the column `probabilities` predicts the first of equally probable classes.
-    const limit = classCount === 2 ? 0.5 + Number.EPSILON / 2 : 0.5;
-    const scores = joinScores(await blocks.run("scores", undefined));
-    const { negatives, positives } = scores;
-    const rowCount = negatives.length + positives.length;
-    const [rejected, missed] = [countBelow(negatives, limit), countBelow(positives, limit)];
-    const found = positives.length - missed;
-    const confusion = [
-      [rejected, negatives.length - rejected],
-      [missed, found],
-    ];
-    const losses =
-      negatives.reduce((sum, one) => sum + lossOf(1 - one), 0) + positives.reduce((sum, one) => sum + lossOf(one), 0);
-    const accuracy = (rejected + found) / rowCount;
-    return {
-      auc: areaOf(scores),
-      accuracy,
-      ...scoresOfClass(found, positives.length, found + negatives.length - rejected),
-      logLoss: losses / rowCount,
-      confusion,
-    };
-  });
+  return await withBlocks(
+    { operation: "evaluateClassification", frame, numbers: names, isKept: true },
+    options,
+    async (blocks) => {
+      checkTwoClasses(blocks, (await readClasses(blocks)).classes);
+      const classCount =
+        options.probability === undefined ? await readClassCount(frame as unknown as DataFrame, options) : 0;
+      if (classCount > 2) warnOfMoreClasses(classCount);
+      // A model with the column `probabilities` predicts the first of equally probable classes.
+      const limit = classCount === 2 ? 0.5 + Number.EPSILON / 2 : 0.5;
+      const scores = joinScores(await blocks.run("scores", undefined));
+      const { negatives, positives } = scores;
+      const rowCount = negatives.length + positives.length;
+      const [rejected, missed] = [countBelow(negatives, limit), countBelow(positives, limit)];
+      const found = positives.length - missed;
+      const confusion = [
+        [rejected, negatives.length - rejected],
+        [missed, found],
+      ];
+      const losses =
+        negatives.reduce((sum, one) => sum + lossOf(1 - one), 0) + positives.reduce((sum, one) => sum + lossOf(one), 0);
+      const accuracy = (rejected + found) / rowCount;
+      return {
+        auc: areaOf(scores),
+        accuracy,
+        ...scoresOfClass(found, positives.length, found + negatives.length - rejected),
+        logLoss: losses / rowCount,
+        confusion,
+      };
+    },
+  );
 }
 
 /** Returns the length of the column `probabilities`. 0: the frame has no such column. */

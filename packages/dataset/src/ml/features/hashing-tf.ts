@@ -7,7 +7,7 @@ import { mlOptionChecker } from "../ml-options.ts";
 import type { Transformer } from "../stage.ts";
 import { kernelOf } from "../steps/step.ts";
 import type { WordOptions } from "./stop-words.ts";
-import { createWordStage } from "./word-stage.ts";
+import { createSettingsStage } from "./settings-stage.ts";
 
 /** Options of {@link hashingTf}. */
 export interface HashingOptions<C extends string, O extends string, S extends boolean = false>
@@ -42,7 +42,7 @@ export function hashingTf<const C extends string, const O extends string, const 
       `hashingTf: size must be an integer from 1 to ${sizeMax}, got ${shorten(size)}`,
     );
   const kernel = kernelOf("hashing", { size, isNormalized });
-  return createWordStage(
+  return createSettingsStage(
     {
       operation: "hashingTf",
       kind: "hashing-tf",

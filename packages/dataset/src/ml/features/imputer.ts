@@ -2,21 +2,28 @@ import { DatasetError } from "../../base/dataset-error.ts";
 import type { OptionChecker } from "../../base/option-checker.ts";
 import { shorten } from "../../base/shorten.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
-import { planOf } from "../../frame/frame-plan.ts";
 import { avg } from "../../frame/functions/aggregate-functions.ts";
 import { median } from "../../frame/functions/group-functions.ts";
-import { coalesce } from "../../frame/functions/special-functions.ts";
-import { doubleType } from "../../plan/data-type.ts";
-import { checkModelData, createModel, numbersOf, type ModelData } from "../create-model.ts";
-import { checkType, isNumber } from "../data/feature-blocks.ts";
-import { checkFeatures, doubleOf, numberColumn, withoutNaN } from "../data/feature-columns.ts";
+import { createModel, featuresOf, numbersOfFeatures, type FeatureData } from "../create-model.ts";
+import { withBlocks, type FeatureBlocks } from "../data/feature-blocks.ts";
+import {
+  anyFeatures,
+  checkFeatures,
+  featureNames,
+  numberColumn,
+  withoutNaN,
+  type FeatureList,
+} from "../data/feature-columns.ts";
+import { mergeSpreads } from "../kernels/spreads.ts";
+import { mergeValueCounts, type ValueCounts } from "../kernels/value-counts.ts";
 import { checkFitOptions, mlOptionChecker } from "../ml-options.ts";
-import type { Estimator, FitOptions, LabelValue, Model } from "../stage.ts";
-import { kernelOf, type Step } from "../steps/step.ts";
+import type { Estimator, FeaturesAndLabel, FitOptions, Model } from "../stage.ts";
+import { checkColumns } from "../steps/step-chain.ts";
+import { fillingSteps } from "./entry-steps.ts";
 
 /** Options of {@link imputer}. */
 export interface ImputerOptions<F extends string> {
-  /** Columns of numbers or booleans. Spark: `inputCols`. */
+  /** Columns of numbers, booleans or vectors. Spark: `inputCols`. */
   readonly features: readonly F[];
   /**
    * The value that replaces NULL and NaN: a statistic of the column, or a number. `mode` is the smallest of the most frequent values.
@@ -26,18 +33,16 @@ export interface ImputerOptions<F extends string> {
 }
 
 /** Plain data of an {@link ImputerModel}. */
-export interface ImputerModelData extends ModelData {
+export interface ImputerModelData extends FeatureData {
   /** Identifies the type of the model in stored data. */
   readonly kind: "imputer";
-  /** Names of the feature columns, in order. */
-  readonly features: readonly string[];
-  /** The replacement for each feature. Spark: `surrogateDF`. scikit-learn: `statistics_`. */
+  /** The replacement for each feature. A vector has one for each entry. Spark: `surrogateDF`. scikit-learn: `statistics_`. */
   readonly values: readonly number[];
 }
 
 /** Replaces the features by doubles without NULL and NaN. */
 export interface ImputerModel<F extends string = string>
-  extends ImputerModelData, Model<{ readonly [K in F]: LabelValue }, { readonly [K in F]: number }, ImputerModelData> {}
+  extends ImputerModelData, Model<FeaturesAndLabel<F>, { readonly [K in F]: number }, ImputerModelData> {}
 
 const checkNames: OptionChecker<ImputerOptions<string>> = mlOptionChecker<ImputerOptions<string>>({
   features: true,
@@ -47,7 +52,7 @@ const checkNames: OptionChecker<ImputerOptions<string>> = mlOptionChecker<Impute
 /** Fills missing values, as a stage that is saved with its pipeline. Spark: `Imputer`. scikit-learn: `SimpleImputer`. */
 export function imputer<const F extends string>(
   options: ImputerOptions<F>,
-): Estimator<{ readonly [K in F]: LabelValue }, ImputerModel<F>> {
+): Estimator<FeaturesAndLabel<F>, ImputerModel<F>> {
   const { strategy = "mean" } = checkNames("imputer", options);
   const features = checkFeatures("imputer", options.features);
   if (!["mean", "median", "mode"].includes(strategy as string) && !Number.isFinite(strategy))
@@ -56,45 +61,70 @@ export function imputer<const F extends string>(
       `imputer: strategy must be "mean", "median", "mode" or a finite number, got ${shorten(strategy)}`,
     );
   const kind = "imputer";
-  const modelOf = (values: readonly number[]): ImputerModel<F> =>
-    createModel({ kind, features, values }, () => features.map((name, at) => fillingOf(name, values[at] as number)));
-  const estimator = {
-    async fit(frame: unknown, given?: FitOptions): Promise<ImputerModel<F>> {
-      const fitOptions = checkFitOptions("fit", given);
-      planOf("fit", frame);
-      const schema = await (frame as DataFrame).schema();
-      for (const name of features) checkType(schema, name, isNumber);
-      if (typeof strategy === "number") return modelOf(features.map(() => strategy));
-      const values = await readStatistics(frame as DataFrame, { features, strategy }, fitOptions);
-      const bad = values.findIndex((value) => !Number.isFinite(value));
-      if (bad < 0) return modelOf(values as number[]);
+  const modelOf = (list: FeatureList, values: readonly unknown[]): ImputerModel<F> => {
+    const bad = values.findIndex((value) => !Number.isFinite(value));
+    if (bad >= 0)
       throw new DatasetError(
         "invalid-value",
-        `the ${strategy} of column ${JSON.stringify(features[bad])} must be a finite number, got ${shorten(values[bad] ?? null)}; set strategy to a number, or remove the column from the features`,
+        `the ${strategy} of column ${JSON.stringify(featureNames(list)[bad])} must be a finite number, got ${shorten(values[bad] ?? null)}; set strategy to a number, or remove the column from the features`,
+      );
+    const version = list.vectorSizes === undefined ? 1 : 2;
+    return createModel("imputer", { kind, ...list, values }, () => fillingSteps(list, values as number[]), version);
+  };
+  const estimator = {
+    async fit(frame: DataFrame, given?: FitOptions): Promise<ImputerModel<F>> {
+      const fitOptions = checkFitOptions("fit", given);
+      const { inputs } = await checkColumns(frame, {
+        operation: "imputer",
+        inputs: anyFeatures(features),
+        isStrict: true,
+      });
+      if (inputs.every((input) => input.kind === "number"))
+        return modelOf({ features }, await readStatistics(frame, { features, strategy }, fitOptions));
+      const columns = { operation: "imputer", frame, features, isSparse: true, allowsMissing: true };
+      return await withBlocks(columns, fitOptions, async (blocks) =>
+        modelOf(blocks.list, await readEntryStatistics(blocks, strategy)),
       );
     },
-    load: (data: unknown): ImputerModel<F> =>
-      modelOf(numbersOf(checkModelData(data, { kind, features }), "values", features.length)),
+    load(data: unknown): ImputerModel<F> {
+      const list = featuresOf(data, { kind, features });
+      return modelOf(list, numbersOfFeatures(data, "values", list));
+    },
   };
-  return estimator as unknown as Estimator<{ readonly [K in F]: LabelValue }, ImputerModel<F>>;
+  return estimator as unknown as Estimator<FeaturesAndLabel<F>, ImputerModel<F>>;
 }
 
-function fillingOf(name: string, value: number): Step {
-  return {
-    kernel: kernelOf("fill", { value }),
-    inputs: [{ name, kind: "number" }],
-    output: name,
-    type: doubleType,
-    isSmall: true,
-    expressions: () => [coalesce(withoutNaN(numberColumn(name)), doubleOf(value))],
-  };
+type Strategy = NonNullable<ImputerOptions<string>["strategy"]>;
+
+/** Returns the statistic of each entry. A query would need an aggregate for each of them. */
+async function readEntryStatistics(blocks: FeatureBlocks, strategy: Strategy): Promise<unknown[]> {
+  if (typeof strategy === "number") return blocks.names.map(() => strategy);
+  const featureCount = blocks.names.length;
+  if (strategy === "mean") {
+    const { weights, means } = mergeSpreads(await blocks.run("spreads", { featureCount, classes: undefined }));
+    return Array.from(means, (mean, i) => (weights[i] === 0 ? null : mean));
+  }
+  const parts = await blocks.run("valueCounts", { featureCount, sampleSize: Infinity, skipsNaN: true });
+  return blocks.names.map((_, i) => {
+    const own = parts.map(({ starts, values, counts }): ValueCounts => ({
+      values: values.subarray(starts[i], starts[i + 1]),
+      counts: counts.subarray(starts[i], starts[i + 1]),
+    }));
+    const { values, counts } = own.reduce(mergeValueCounts);
+    if (strategy === "mode") return values[counts.indexOf(counts.reduce((a, b) => Math.max(a, b), 0))];
+    let total = 0;
+    const ends = counts.map((count) => (total += count));
+    const [low, high] = [ends.findIndex((end) => end >= total / 2), ends.findIndex((end) => end > total / 2)];
+    return ((values[low] as number) + (values[high] as number)) / 2;
+  });
 }
 
 async function readStatistics(
   frame: DataFrame,
-  { features, strategy }: { readonly features: readonly string[]; readonly strategy: "mean" | "median" | "mode" },
+  { features, strategy }: { readonly features: readonly string[]; readonly strategy: Strategy },
   { signal }: FitOptions,
 ): Promise<unknown[]> {
+  if (typeof strategy === "number") return features.map(() => strategy);
   const options = signal && { signal };
   const columns = features.map((name) => withoutNaN(numberColumn(name)));
   if (strategy !== "mode") {

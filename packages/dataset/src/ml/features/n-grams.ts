@@ -6,7 +6,7 @@ import { checkColumnNames } from "../data/feature-columns.ts";
 import { mlOptionChecker } from "../ml-options.ts";
 import { kernelOf } from "../steps/step.ts";
 import type { WordOptions, WordTransformer } from "./stop-words.ts";
-import { createWordStage } from "./word-stage.ts";
+import { createSettingsStage } from "./settings-stage.ts";
 
 /** Options of {@link nGrams}. */
 export interface NGramOptions<C extends string, O extends string> extends WordOptions<C, O> {
@@ -34,7 +34,7 @@ export function nGrams<const C extends string, const O extends string>(
   if (sizeMin > size)
     throw new DatasetError("invalid-argument", `nGrams: sizeMin must be at most size (${size}), got ${sizeMin}`);
   const kernel = kernelOf("nGrams", { size, sizeMin });
-  return createWordStage(
+  return createSettingsStage(
     {
       operation: "nGrams",
       kind: "n-grams",

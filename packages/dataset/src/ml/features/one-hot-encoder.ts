@@ -69,7 +69,7 @@ export function oneHotEncoder<
       const vector = transform(entries, (entry) => when(entry.eq(index), doubleOf(1)).otherwise(doubleOf(0)));
       return [labelIndex(column, known, unseen), when(index.isNotNull(), vector)];
     };
-    return createModel({ kind, column, output, ...known }, () => [
+    return createModel("oneHotEncoder", { kind, column, output, ...known }, () => [
       {
         kernel: kernelOf("oneHot", { column, ...known, unseen, size }),
         inputs: [{ name: column, kind: "label" }],
@@ -82,7 +82,13 @@ export function oneHotEncoder<
   };
   const estimator = {
     fit: async (frame: unknown, fitOptions: FitOptions = {}): Promise<OneHotModel<C, O, U, S>> =>
-      modelOf(await readLabels(frame, { name: column, unseen }, checkFitOptions("fit", fitOptions))),
+      modelOf(
+        await readLabels(
+          frame,
+          { operation: "oneHotEncoder", name: column, unseen },
+          checkFitOptions("fit", fitOptions),
+        ),
+      ),
     load: (data: unknown): OneHotModel<C, O, U, S> =>
       modelOf(loadLabels(checkModelData(data, { kind, column, output }))),
   };

@@ -67,14 +67,14 @@ export function pca<const F extends string, const O extends string>(
   checkCount("pca: componentCount", componentCount, 1);
   const kind = "pca";
   const modelOf = (list: FeatureList, fitted: Components): PcaModel<F, O> =>
-    createModel({ kind, ...list, output, ...fitted }, () => {
+    createModel("pca", { kind, ...list, output, ...fitted }, () => {
       const intercepts = fitted.components.map((component) => -dot(component, fitted.means));
       const scores = linearScores(list, { coefficients: fitted.components, intercepts, link: "scores" });
       return [{ ...scores, output, ...vectorOutput(componentCount, false) }];
     });
   const estimator = {
     fit: async (frame: unknown, given?: FitOptions): Promise<PcaModel<F, O>> =>
-      await withBlocks({ frame, features }, checkFitOptions("fit", given), async (blocks) =>
+      await withBlocks({ operation: "pca", frame, features }, checkFitOptions("fit", given), async (blocks) =>
         modelOf(blocks.list, await findComponents(blocks, componentCount)),
       ),
     load(data: unknown): PcaModel<F, O> {

@@ -1,22 +1,12 @@
 import type { OptionChecker } from "../../base/option-checker.ts";
-import { array } from "../../frame/functions/special-functions.ts";
-import { col, when } from "../../frame/functions/core-functions.ts";
-import { arrayOf, doubleType } from "../../plan/data-type.ts";
 import { createModel, featuresOf, numbersOfFeatures, type FeatureData } from "../create-model.ts";
 import { withBlocks } from "../data/feature-blocks.ts";
-import {
-  checkFeatures,
-  doubleOf,
-  featureColumns,
-  featureInputs,
-  shapesOf,
-  type FeatureList,
-} from "../data/feature-columns.ts";
+import { checkFeatures, type FeatureList } from "../data/feature-columns.ts";
 import { emptyFrame } from "../data/read-moments.ts";
 import { mergeSpreads } from "../kernels/spreads.ts";
 import type { Estimator, FeaturesAndLabel, FitOptions, Model } from "../stage.ts";
-import { kernelOf, type Step } from "../steps/step.ts";
 import { checkFitOptions, mlOptionChecker } from "../ml-options.ts";
+import { scalingSteps } from "./entry-steps.ts";
 
 /** Plain data of a {@link ScalerModel}. */
 export interface ScalerModelData extends FeatureData {
@@ -48,11 +38,16 @@ export function standardScaler<const F extends string>(options: {
   const kind = "standard-scaler";
   const modelOf = (list: FeatureList, means: readonly number[], deviations: readonly number[]): ScalerModel<F> => {
     const data: ScalerModelData = { kind, ...list, means, deviations };
-    return createModel(data, () => scalingSteps(data), list.vectorSizes === undefined ? 1 : 2);
+    return createModel(
+      "standardScaler",
+      data,
+      () => scalingSteps(list, { origins: means, units: deviations }),
+      list.vectorSizes === undefined ? 1 : 2,
+    );
   };
   const estimator = {
     async fit(frame: unknown, given?: FitOptions): Promise<ScalerModel<F>> {
-      const columns = { frame, features, isSparse: true, allowsMissing: true };
+      const columns = { operation: "standardScaler", frame, features, isSparse: true, allowsMissing: true };
       return await withBlocks(columns, checkFitOptions("fit", given), async (blocks) => {
         const parts = await blocks.run("spreads", { featureCount: blocks.names.length, classes: undefined });
         const { weights, means, squares } = mergeSpreads(parts);
@@ -67,29 +62,4 @@ export function standardScaler<const F extends string>(options: {
     },
   };
   return estimator as unknown as Estimator<FeaturesAndLabel<F>, ScalerModel<F>>;
-}
-
-function scalingSteps(data: ScalerModelData): Step[] {
-  const inputs = featureInputs(data);
-  let end = 0;
-  return shapesOf(data).map(({ name, size }, feature) => {
-    const start = end;
-    end += size ?? 1;
-    const [means, deviations] = [data.means.slice(start, end), data.deviations.slice(start, end)];
-    const expressions: Step["expressions"] = () => {
-      const scaled = featureColumns({ ...data, features: [name] }).map((column, at) =>
-        column.minus(doubleOf(means[at] as number)).div(doubleOf(deviations[at] as number)),
-      );
-      return size === undefined ? scaled : [when(col(name).isNotNull(), array(...scaled))];
-    };
-    return {
-      kernel: kernelOf("scale", { name, size, means, deviations }),
-      inputs: inputs.slice(feature, feature + 1),
-      output: name,
-      type: size === undefined ? doubleType : arrayOf(doubleType),
-      size,
-      isSmall: size === undefined,
-      expressions: inputs[feature]?.kind === "sparse" ? undefined : expressions,
-    };
-  });
 }

@@ -9,7 +9,7 @@ import { checkColumnNames } from "../data/feature-columns.ts";
 import { mlOptionChecker } from "../ml-options.ts";
 import type { Transformer } from "../stage.ts";
 import { kernelOf } from "../steps/step.ts";
-import { createWordStage } from "./word-stage.ts";
+import { createSettingsStage } from "./settings-stage.ts";
 
 /** Options of all stages that read arrays of words. */
 export interface WordOptions<C extends string, O extends string> {
@@ -64,7 +64,7 @@ export function stopWordsRemover<const C extends string, const O extends string>
       `stopWordsRemover: words must be an array of strings, got ${shorten(given)}`,
     );
   const words = (given as readonly string[]).map((word) => word.toLowerCase());
-  return createWordStage(
+  return createSettingsStage(
     {
       operation: "stopWordsRemover",
       kind: "stop-words",

@@ -57,7 +57,7 @@ export function stringIndexer<const C extends string, const O extends string, co
   checkUnseen("stringIndexer", unseen);
   const kind = "string-indexer";
   const modelOf = (known: Labels): StringIndexerModel<C, O, U> =>
-    createModel({ kind, column, output, ...known }, () => [
+    createModel("stringIndexer", { kind, column, output, ...known }, () => [
       {
         kernel: kernelOf("labelIndex", { column, ...known, unseen }),
         inputs: [{ name: column, kind: "label" }],
@@ -69,7 +69,13 @@ export function stringIndexer<const C extends string, const O extends string, co
     ]);
   const estimator = {
     fit: async (frame: unknown, fitOptions: FitOptions = {}): Promise<StringIndexerModel<C, O, U>> =>
-      modelOf(await readLabels(frame, { name: column, unseen }, checkFitOptions("fit", fitOptions))),
+      modelOf(
+        await readLabels(
+          frame,
+          { operation: "stringIndexer", name: column, unseen },
+          checkFitOptions("fit", fitOptions),
+        ),
+      ),
     load: (data: unknown): StringIndexerModel<C, O, U> =>
       modelOf(loadLabels(checkModelData(data, { kind, column, output }))),
   };

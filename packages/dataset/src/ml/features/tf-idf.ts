@@ -1,14 +1,9 @@
 import { checkCount } from "../../base/check-argument.ts";
 import type { OptionChecker } from "../../base/option-checker.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
-import { planOf } from "../../frame/frame-plan.ts";
-import { arrayDistinct, explode } from "../../frame/functions/collection-functions.ts";
-import { col } from "../../frame/functions/core-functions.ts";
-import { sessionOf } from "../../frame/data-frame-handle.ts";
-import { blocksOf } from "../data/blocks.ts";
-import { readThroughSteps } from "../data/read-batches.ts";
+import { readWords } from "../data/read-words.ts";
 import { vectorOutput, type SparseOptions, type VectorOf } from "../data/vector-output.ts";
-import { topWordsKernel, type WordCounts } from "../kernels/count-words.ts";
+import { checkColumns } from "../steps/step-chain.ts";
 import type { WordOptions } from "./stop-words.ts";
 import { kernelOf } from "../steps/step.ts";
 import { checkModelData, createModel, numbersOf, type ModelData } from "../create-model.ts";
@@ -53,7 +48,7 @@ const checkNames: OptionChecker<AnyOptions> = mlOptionChecker<AnyOptions>(
 
 /**
  * Turns lists of words into vectors: how often each word occurs, times its weight, scaled to length 1. The weight of a word that is in
- * `n` of `N` rows is `ln((1 + N) / (1 + n)) + 1`, as in scikit-learn.
+ * `n` of `N` rows is `ln((1 + N) / (1 + n)) + 1`, as in scikit-learn. For the values of Spark, use `countVectorizer` and `idf`.
  */
 export function tfIdf<const C extends string, const O extends string, const S extends boolean = false>(
   options: TfIdfOptions<C, O, S>,
@@ -63,7 +58,7 @@ export function tfIdf<const C extends string, const O extends string, const S ex
   checkCount("tfIdf: wordsMax", wordsMax);
   const kind = "tf-idf";
   const modelOf = (words: readonly string[], weights: readonly number[]): TfIdfModel<C, O, S> =>
-    createModel({ kind, column, output, words, weights }, () => [
+    createModel("tfIdf", { kind, column, output, words, weights }, () => [
       {
         kernel: kernelOf("tfIdf", { words, weights }),
         inputs: [{ name: column, kind: "words" }],
@@ -75,8 +70,9 @@ export function tfIdf<const C extends string, const O extends string, const S ex
   const estimator = {
     async fit(frame: unknown, given?: FitOptions): Promise<TfIdfModel<C, O, S>> {
       const { signal } = checkFitOptions("fit", given);
-      planOf("fit", frame);
-      const { rowCount, words, counts } = await countWords(frame as DataFrame, { column, wordsMax }, signal);
+      const checked = await checkColumns(frame, { operation: "tfIdf", inputs: [{ name: column, kind: "words" }] });
+      const choice = { wordsMax, rankedBy: "counts", rowsMin: 0, rowsMax: Infinity } as const;
+      const { rowCount, words, counts } = await readWords(frame as DataFrame, { checked, choice, signal });
       const most = words.map((word, at) => ({ word, count: counts[at] as number }));
       if (most.length === 0) throw emptyFrame([column]);
       const inOrder = most.toSorted((a, b) => (a.word < b.word ? -1 : 1));
@@ -91,34 +87,4 @@ export function tfIdf<const C extends string, const O extends string, const S ex
     },
   };
   return estimator as unknown as Estimator<{ readonly [K in C]: readonly string[] }, TfIdfModel<C, O, S>>;
-}
-
-/** Returns the words that are in most rows. */
-async function countWords(
-  frame: DataFrame,
-  { column, wordsMax: count }: { readonly column: string; readonly wordsMax: number },
-  signal: FitOptions["signal"],
-): Promise<WordCounts> {
-  const { host } = sessionOf(frame);
-  if (host.isOnSpark === true) return await countOnEngine(frame, { column, count }, signal);
-  const partCount = host.slotCount();
-  const counted = blocksOf(await readThroughSteps(frame, [{ name: column, kind: "words" }], { signal }), signal);
-  const cut = partCount === 1 ? counted : counted.map("cutWords", { partCount }).shuffle(partCount);
-  return topWordsKernel(await cut.run("topWords", { count }), { count });
-}
-
-async function countOnEngine(
-  frame: DataFrame,
-  { column, count }: { readonly column: string; readonly count: number },
-  signal: FitOptions["signal"],
-): Promise<WordCounts> {
-  const most = await frame
-    .select(explode(arrayDistinct(col<readonly string[]>(column))).as("word"))
-    .groupBy("word")
-    .count()
-    .orderBy((c) => [c.count.desc(), c.word])
-    .limit(count)
-    .collect(signal && { signal });
-  const rowCount = await frame.count(signal && { signal });
-  return { rowCount, words: most.map(({ word }) => word), counts: most.map((row) => Number(row.count)) };
 }

@@ -53,5 +53,8 @@ function tokenizerOf({ column, output }: TokenizerOptions, rule: keyof typeof pa
     isSmall: true,
     expressions: () => [regexpExtractAll(lower(col<string>(column)), pattern, 0)],
   };
-  return createTransformer(() => [step], { load, toJSON: () => (rule === "letters" ? null : { kind, rule }) });
+  return createTransformer("tokenizer", () => [step], {
+    load,
+    toJSON: () => (rule === "letters" ? null : { kind, rule }),
+  });
 }

@@ -1,40 +1,66 @@
 import type { OptionChecker } from "../../base/option-checker.ts";
-import { array } from "../../frame/functions/special-functions.ts";
-import { createTransformer } from "../create-model.ts";
-import { checkFeatures, featureInputs, numberColumn } from "../data/feature-columns.ts";
-import type { LabelValue, Transformer } from "../stage.ts";
+import type { Column } from "../../frame/columns/column.ts";
+import { array, concat } from "../../frame/functions/special-functions.ts";
 import { arrayOf, doubleType } from "../../plan/data-type.ts";
-import { kernelOf } from "../steps/step.ts";
+import { createTransformer } from "../create-model.ts";
+import { anyFeatures, checkColumnNames, checkFeatures } from "../data/feature-columns.ts";
+import type { SparseOptions, VectorOf } from "../data/vector-output.ts";
 import { mlOptionChecker } from "../ml-options.ts";
+import type { FeaturesAndLabel, Transformer } from "../stage.ts";
+import { inputColumn, sparseType } from "../steps/input-rules.ts";
+import { kernelOf, type Step } from "../steps/step.ts";
 
-interface AssemblerOptions {
-  readonly features: readonly string[];
-  readonly output: string;
+/** Options of {@link vectorAssembler}. */
+export interface VectorAssemblerOptions<
+  F extends string,
+  O extends string,
+  S extends boolean = false,
+> extends SparseOptions<S> {
+  /** Columns of numbers or vectors, in the order of the entries. Spark: `inputCols`. */
+  readonly features: readonly F[];
+  /** Name of the new column. Spark: `outputCol`. */
+  readonly output: O;
 }
 
-const checkNames: OptionChecker<AssemblerOptions> = mlOptionChecker<AssemblerOptions>({ features: true, output: true });
+type AnyOptions = VectorAssemblerOptions<string, string, boolean>;
 
-/** Joins columns of numbers to a vector, for a file or another program. Estimators take the columns themselves, too. */
-export function vectorAssembler<const F extends string, const O extends string>({
-  features,
-  output,
-}: {
-  readonly features: readonly F[];
-  /** Name of the new column. */
-  readonly output: O;
-}): Transformer<{ readonly [K in F]: LabelValue }, { readonly [K in O]: readonly number[] }>;
-export function vectorAssembler(options: AssemblerOptions): unknown {
-  const { features, output } = checkNames("vectorAssembler", options);
-  const names = checkFeatures("vectorAssembler", features);
-  return createTransformer(() => [
-    {
-      kernel: kernelOf("assemble", undefined),
-      inputs: featureInputs({ features: names }),
-      output,
-      type: arrayOf(doubleType),
-      size: names.length,
-      isSmall: true,
-      expressions: () => [array(...names.map(numberColumn))],
-    },
-  ]);
+const operation = "vectorAssembler";
+
+const checkNames: OptionChecker<AnyOptions> = mlOptionChecker<AnyOptions>(
+  { features: true, output: true, isSparse: true },
+  { flags: ["isSparse"] },
+);
+
+/**
+ * Joins numbers and vectors to one vector. Estimators take the columns themselves, too. A NULL number becomes a NULL entry, or NaN with
+ * `isSparse`. A NULL vector makes the result NULL. Spark: `VectorAssembler`.
+ */
+export function vectorAssembler<const F extends string, const O extends string, const S extends boolean = false>(
+  options: VectorAssemblerOptions<F, O, S>,
+): Transformer<FeaturesAndLabel<F>, { readonly [K in O]: VectorOf<S> }> {
+  const { output, isSparse = false } = checkNames(operation, options);
+  const features = checkFeatures(operation, options.features);
+  checkColumnNames(operation, { output });
+  return createTransformer(operation, () => [assemblingStep({ features, output, isSparse })]);
+}
+
+export function assemblingStep({ features, output, isSparse = false }: AnyOptions): Step {
+  const specialize: NonNullable<Step["specialize"]> = (inputs) => {
+    const vectors = inputs.flatMap(({ kind }, at) => (kind === "vector" || kind === "sparse" ? [at] : []));
+    const expressions = (): Column<unknown>[] => {
+      const columns = inputs.map(inputColumn);
+      if (vectors.length === 0) return [array(...columns)];
+      return [
+        concat(...columns.map((one, at) => (vectors.includes(at) ? one : array(one)) as Column<readonly number[]>)),
+      ];
+    };
+    return {
+      kernel: kernelOf("assemble", { isSparse, vectors }),
+      isSmall: vectors.length === 0 && !isSparse,
+      expressions: isSparse ? undefined : expressions,
+    };
+  };
+  const inputs = anyFeatures(features);
+  const type = isSparse ? sparseType.dataType : arrayOf(doubleType);
+  return { kernel: specialize(inputs).kernel, inputs, output, type, isSmall: false, specialize };
 }

@@ -44,6 +44,20 @@ export function labelSumKernel(blocks: readonly AnyBlock[]): Float64Array {
   return Float64Array.of(total, sum);
 }
 
+/** Returns the sum of the squared weights, and the weighted sum of the squared distances of the labels from their mean. */
+export function labelSquaresKernel(blocks: readonly AnyBlock[], { mean }: { readonly mean: number }): Float64Array {
+  let [ofWeights, ofLabels] = [0, 0];
+  for (const block of blocks) {
+    const labels = labelsIn(block);
+    for (let row = 0; row < labels.length; row += 1) {
+      const weight = block.weights?.[row] ?? 1;
+      ofWeights += weight * weight;
+      ofLabels += weight * ((labels[row] as number) - mean) ** 2;
+    }
+  }
+  return Float64Array.of(ofWeights, ofLabels);
+}
+
 /** Returns the function that finds the index of a label among the classes. */
 export function classFinder(classes: readonly number[]): (label: number) => number {
   if (classes.every((value, index) => value === index)) return (label) => label | 0;

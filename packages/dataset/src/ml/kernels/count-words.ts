@@ -8,6 +8,8 @@ export interface WordCounts {
   readonly rowCount: number;
   readonly words: readonly string[];
   readonly counts: readonly number[];
+  /** Numbers of occurrences, with the repetitions within a row. */
+  readonly totals: readonly number[];
 }
 
 /** Bounds the memory of a task. */
@@ -17,11 +19,11 @@ const wordsMax = 1_000_000;
 export function wordOperator(program: Uint8Array): PartitionOperator {
   const run = runnerOf(program);
   const positions = new Map<string, number>();
-  let [counts, lastRows, rowCount] = [[] as number[], [] as number[], 0];
+  let [counts, totals, lastRows, rowCount] = [[] as number[], [] as number[], [] as number[], 0];
   const finish = (): WordCounts => {
-    const found = { rowCount, words: [...positions.keys()], counts };
+    const found = { rowCount, words: [...positions.keys()], counts, totals };
     positions.clear();
-    [counts, lastRows, rowCount] = [[], [], 0];
+    [counts, totals, lastRows, rowCount] = [[], [], [], 0];
     return found;
   };
   const add = (words: readonly (string | null)[]): void => {
@@ -32,7 +34,11 @@ export function wordOperator(program: Uint8Array): PartitionOperator {
         positions.set(word, counts.length);
         counts.push(1);
         lastRows.push(rowCount);
-      } else if (lastRows[position] !== rowCount) {
+        totals.push(1);
+        continue;
+      }
+      totals[position] = (totals[position] as number) + 1;
+      if (lastRows[position] !== rowCount) {
         counts[position] = (counts[position] as number) + 1;
         lastRows[position] = rowCount;
       }
@@ -54,36 +60,55 @@ export function cutWordsKernel(
   parts: readonly WordCounts[],
   { partCount }: { readonly partCount: number },
 ): readonly (readonly [part: number, WordCounts])[] {
-  return parts.flatMap(({ rowCount, words, counts }) => {
+  return parts.flatMap(({ rowCount, words, counts, totals }) => {
     const cut = Array.from({ length: partCount }, (_, part) => ({
       rowCount: part === 0 ? rowCount : 0,
       words: [] as string[],
       counts: [] as number[],
+      totals: [] as number[],
     }));
     for (const [at, word] of words.entries()) {
       const own = cut[(murmurHash(word) >>> 0) % partCount];
       own?.words.push(word);
       own?.counts.push(counts[at] as number);
+      own?.totals.push(totals[at] as number);
     }
     return cut.map((own, part) => [part, own] as const);
   });
 }
 
-/** Adds counts, and keeps the words that are in most rows. Of words with equal counts, the first in order remain. */
-export function topWordsKernel(parts: readonly WordCounts[], { count }: { readonly count: number }): WordCounts {
-  const sums = new Map<string, number>();
-  for (const { words, counts } of parts)
-    for (const [at, word] of words.entries()) sums.set(word, (sums.get(word) ?? 0) + (counts[at] as number));
-  let words = [...sums.keys()];
-  if (words.length > count) {
-    const least = Float64Array.from(sums.values()).sort()[words.length - count] as number;
-    const above = words.filter((word) => (sums.get(word) as number) > least);
-    const equal = words.filter((word) => sums.get(word) === least);
-    words = above.concat(equal.sort().slice(0, count - above.length));
+/** The rule for the words of a vocabulary. */
+export interface WordChoice {
+  readonly wordsMax: number;
+  readonly rankedBy: "counts" | "totals";
+  /** Bounds for the number of rows with a word. */
+  readonly rowsMin: number;
+  readonly rowsMax: number;
+}
+
+/** Adds counts, and keeps the most frequent words. Of equally frequent words, the first in order remain. */
+export function topWordsKernel(parts: readonly WordCounts[], choice: WordChoice): WordCounts {
+  const { wordsMax: count, rankedBy, rowsMin, rowsMax } = choice;
+  const sums = new Map<string, { readonly word: string; counts: number; totals: number }>();
+  for (const { words, counts, totals } of parts) {
+    for (const [at, word] of words.entries()) {
+      let sum = sums.get(word);
+      if (sum === undefined) sums.set(word, (sum = { word, counts: 0, totals: 0 }));
+      sum.counts += counts[at] as number;
+      sum.totals += totals[at] as number;
+    }
+  }
+  let kept = [...sums.values()].filter(({ counts }) => counts >= rowsMin && counts <= rowsMax);
+  if (kept.length > count) {
+    const least = Float64Array.from(kept, (sum) => sum[rankedBy]).sort()[kept.length - count] as number;
+    const above = kept.filter((sum) => sum[rankedBy] > least);
+    const equal = kept.filter((sum) => sum[rankedBy] === least).sort((a, b) => (a.word < b.word ? -1 : 1));
+    kept = above.concat(equal.slice(0, count - above.length));
   }
   return {
     rowCount: parts.reduce((sum, { rowCount }) => sum + rowCount, 0),
-    words,
-    counts: words.map((word) => sums.get(word) as number),
+    words: kept.map(({ word }) => word),
+    counts: kept.map(({ counts }) => counts),
+    totals: kept.map(({ totals }) => totals),
   };
 }

@@ -1,13 +1,15 @@
 import { binKernel } from "./bins.ts";
 import { boostKernel, slopeSumsKernel } from "./boost.ts";
-import { classesKernel, labelSumKernel, weighKernel } from "./classes.ts";
+import { classesKernel, labelSquaresKernel, labelSumKernel, weighKernel } from "./classes.ts";
 import { assignKernel } from "./clusters.ts";
 import { cutWordsKernel, topWordsKernel } from "./count-words.ts";
 import { askFactorsKernel, drawFactorsKernel, readFactorsKernel, sendFactorsKernel } from "./factors.ts";
 import { gradientKernel } from "./gradient.ts";
 import { growKernel } from "./grow-trees.ts";
+import { halfKernel } from "./half.ts";
 import { logisticKernel } from "./logistic.ts";
 import { momentsKernel } from "./moments.ts";
+import { rangesKernel } from "./ranges.ts";
 import { cutRatingsKernel, groupRatingsKernel, solveFactorsKernel } from "./ratings.ts";
 import { sampleKernel } from "./sample.ts";
 import { errorsKernel, scoresKernel } from "./scores.ts";
@@ -40,9 +42,12 @@ interface Kernels {
   readonly gradient: typeof gradientKernel;
   readonly groupRatings: typeof groupRatingsKernel;
   readonly grow: typeof growKernel;
+  readonly half: typeof halfKernel;
+  readonly labelSquares: typeof labelSquaresKernel;
   readonly labelSum: typeof labelSumKernel;
   readonly logistic: typeof logisticKernel;
   readonly moments: typeof momentsKernel;
+  readonly ranges: typeof rangesKernel;
   readonly readFactors: typeof readFactorsKernel;
   readonly sample: typeof sampleKernel;
   readonly scores: typeof scoresKernel;
@@ -74,9 +79,12 @@ const kernels: Kernels = {
   gradient: gradientKernel,
   groupRatings: groupRatingsKernel,
   grow: growKernel,
+  half: halfKernel,
+  labelSquares: labelSquaresKernel,
   labelSum: labelSumKernel,
   logistic: logisticKernel,
   moments: momentsKernel,
+  ranges: rangesKernel,
   readFactors: readFactorsKernel,
   sample: sampleKernel,
   scores: scoresKernel,

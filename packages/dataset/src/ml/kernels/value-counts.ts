@@ -18,11 +18,13 @@ export interface ValueCountArgs {
   readonly featureCount: number;
   /** Maximum number of rows that are drawn for a feature. */
   readonly sampleSize: number;
+  /** True if the blocks may have NaN, which does not count. */
+  readonly skipsNaN?: boolean;
 }
 
 /** Counts the frequent values of each feature exactly, and samples only the other rows, so that a frequent value hides no rare ones. */
 export function valueCountsKernel(blocks: readonly AnyBlock[], args: ValueCountArgs): PartValueCounts {
-  const { featureCount, sampleSize } = args;
+  const { featureCount, sampleSize, skipsNaN = false } = args;
   const rowCount = blocks.reduce((sum, block) => sum + rowCountIn(block), 0);
   const columnOf = blocks.every(isSparseBlock) ? sparseColumns(blocks, featureCount) : denseColumns(blocks, rowCount);
   const prng = createPrng(0);
@@ -31,7 +33,7 @@ export function valueCountsKernel(blocks: readonly AnyBlock[], args: ValueCountA
   for (let feature = 0; feature < featureCount; feature += 1) {
     const column = columnOf(feature);
     const zeros = { values: Float64Array.of(0), counts: Float64Array.of(rowCount - column.length) };
-    const found = countColumn(column, sampleSize, prng);
+    const found = countColumn(skipsNaN ? column.filter((value) => !Number.isNaN(value)) : column, sampleSize, prng);
     const own = column.length < rowCount ? mergeValueCounts(found, zeros) : found;
     parts.push(own);
     starts[feature + 1] = (starts[feature] as number) + own.values.length;

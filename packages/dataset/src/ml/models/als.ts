@@ -14,6 +14,7 @@ import { numberRatings, readIds } from "./read-ratings.ts";
 import { addRatings } from "./rating-column.ts";
 import type { Estimator, FitOptions, LabelValue } from "../stage.ts";
 import { checkFitOptions, mlOptionChecker } from "../ml-options.ts";
+import { checkColumns } from "../steps/step-chain.ts";
 
 /** Options of {@link als}. */
 export interface AlsOptions<U extends string, I extends string, R extends string> {
@@ -67,10 +68,12 @@ export function als<const U extends string, const I extends string, const R exte
   const estimator = {
     async fit(frame: unknown, given?: FitOptions): Promise<AlsModel<U, I>> {
       const fitOptions = checkFitOptions("fit", given);
+      const ids = [user, item].map((name) => ({ name, kind: "label" }) as const);
+      await checkColumns(frame, { operation: "als", inputs: [...ids, { name: rating, kind: "number" }] });
       const users = await readIds(frame, user, fitOptions);
       const items = await readIds(frame, item, fitOptions);
       const read = { frame: numberRatings(frame, { user, item, rating }), numbers: ["user", "item", "rating"] };
-      return await withBlocks({ ...read, isKept: true }, fitOptions, async (blocks) => {
+      return await withBlocks({ operation: "als", ...read, isKept: true }, fitOptions, async (blocks) => {
         const counts = { userCount: users.length, itemCount: items.length };
         const found = await findFactors(blocks, { ...counts, rank, rounds, ridge, alpha, seed });
         const [before = Infinity, last = 0] = [found.costs.at(-2), found.costs.at(-1)];

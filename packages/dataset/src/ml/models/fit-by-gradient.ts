@@ -7,14 +7,16 @@ import type { Loss } from "../kernels/gradient.ts";
 import { mergeSpreads } from "../kernels/spreads.ts";
 import { addArrays } from "../kernels/vector-math.ts";
 import { separatedLoss, separatedText } from "./fit-classes.ts";
-import { minimizeLoss, type LossAt } from "./minimize-loss.ts";
+import { minimizeLoss, type LossAt, type Minimum } from "./minimize-loss.ts";
+import { minimizeLasso } from "./minimize-lasso.ts";
+import { readPenalties, type AnyPenalty } from "./penalty.ts";
 
 export interface GradientSettings {
   /** The function that users call, for warnings. */
   readonly operation: string;
   readonly loss: Loss;
   readonly classes: readonly number[];
-  readonly ridge: number;
+  readonly penalty: AnyPenalty;
   readonly rounds?: number | undefined;
   readonly tolerance?: number | undefined;
 }
@@ -37,15 +39,16 @@ export async function fitByGradient(blocks: FeatureBlocks, settings: GradientSet
 }
 
 async function fitSparse(blocks: Blocks, names: readonly string[], settings: GradientSettings): Promise<LinearFit> {
-  const { operation, loss, classes, ridge, rounds = 1000, tolerance = 1e-10 } = settings;
+  const { loss, classes, penalty, rounds = 1000, tolerance = 1e-10 } = settings;
   const featureCount = names.length - 1;
   const scoreCount = loss === "softmax" ? classes.length : 1;
   const { weights, means, squares } = mergeSpreads(await blocks.run("spreads", { featureCount, classes: undefined }));
   const [total = 0] = weights;
   if (total === 0) throw emptyFrame(names);
+  const { lassos, ridges } = await readPenalties(blocks, penalty, { total, squares, isLinear: loss === "squares" });
   // The search is on centered features, scaled by the second derivatives at 0. Constant features keep the coefficient 0.
   const bend = loss === "squares" ? 1 : 1 / Math.max(4, scoreCount);
-  const scales = squares.map((sum) => (sum === 0 ? 0 : 1 / Math.sqrt(bend * sum + ridge)));
+  const scales = squares.map((sum, i) => (sum === 0 ? 0 : 1 / Math.sqrt(bend * sum + (ridges[i] as number))));
   const interceptScale = 1 / Math.sqrt(bend * total);
   const last = featureCount * scoreCount;
   const coefficientsAt = (point: Float64Array): Float64Array => {
@@ -63,38 +66,45 @@ async function fitSparse(blocks: Blocks, names: readonly string[], settings: Gra
   const lossAt = async (point: Float64Array): Promise<LossAt> => {
     const coefficients = coefficientsAt(point);
     const sums = addArrays(await blocks.run("gradient", { loss, classes, scoreCount, coefficients }));
-    let penalty = 0;
+    let added = 0;
     for (let k = 0; k < scoreCount; k += 1) {
       const errors = sums[last + k] as number;
       for (let i = 0, at = k; i < featureCount; i += 1, at += scoreCount) {
         const own = coefficients[at] as number;
-        penalty += (ridge * own * own) / 2;
+        const ridge = ridges[i] as number;
+        added += (ridge * own * own) / 2;
         sums[at] = ((sums[at] as number) + ridge * own - errors * (means[i] as number)) * (scales[i] as number);
       }
       sums[last + k] = errors * interceptScale;
     }
-    return { point, loss: (sums.at(-1) as number) + penalty, gradient: sums.subarray(0, -1) };
+    return { point, loss: (sums.at(-1) as number) + added, gradient: sums.subarray(0, -1) };
   };
-  const lossMin = ridge === 0 && loss !== "squares" ? separatedLoss * total : 0;
-  const found = await minimizeLoss(new Float64Array(last + scoreCount), { lossAt, rounds, tolerance, lossMin });
+  const lossMin = penalty.ridge === 0 && loss !== "squares" ? separatedLoss * total : 0;
+  const [start, problem] = [new Float64Array(last + scoreCount), { lossAt, rounds, tolerance, lossMin }];
+  const hasLasso = lassos.some((lasso) => lasso > 0);
+  const lassoOf = (feature: number): number => (lassos[feature] ?? 0) * (scales[feature] ?? 0);
+  const found = hasLasso
+    ? await minimizeLasso(start, { ...problem, lassos: start.map((_, at) => lassoOf(Math.floor(at / scoreCount))) })
+    : await minimizeLoss(start, problem);
   const hasConverged = found.hasConverged && found.loss >= lossMin;
-  if (found.loss < lossMin) warnOnce("TUTTI_NOT_CONVERGED", `${operation} did not converge: ${separatedText(names)}`);
-  else if (!hasConverged && found.roundCount < rounds)
-    warnUnconverged(
-      operation,
-      found.roundCount,
-      `rounding errors stopped it; center the features with standardScaler, or raise ${loss === "squares" ? "ridge" : "tolerance"}`,
-    );
-  else if (!hasConverged)
-    warnUnconverged(
-      operation,
-      found.roundCount,
-      loss === "squares" ? "raise ridge" : "raise ridge, rounds or tolerance",
-    );
+  if (found.loss < lossMin)
+    warnOnce("TUTTI_NOT_CONVERGED", `${settings.operation} did not converge: ${separatedText(names)}`);
+  else if (!hasConverged) warnOfEarlyEnd(found, { ...settings, rounds });
   const all = coefficientsAt(found.point);
-  const intercepts = [...all.subarray(last)];
+  // A common term of the intercepts changes no probability. Their sum is 0, as in Spark; without a lasso the search keeps it so.
+  const shift = hasLasso && loss === "softmax" ? all.subarray(last).reduce((a, b) => a + b) / scoreCount : 0;
+  const intercepts = Array.from(all.subarray(last), (intercept) => intercept - shift);
   const coefficients = intercepts.map((_, k) =>
     Array.from(means, (_mean, i) => (all[i * scoreCount + k] as number) + 0),
   );
   return { coefficients, intercepts, hasConverged };
+}
+
+function warnOfEarlyEnd({ roundCount }: Minimum, { operation, loss, penalty, rounds }: GradientSettings): void {
+  const strength = penalty.ridge === undefined ? "penalty" : "ridge";
+  const remedy =
+    roundCount === rounds
+      ? `raise ${strength}${loss === "squares" ? "" : ", rounds or tolerance"}`
+      : `rounding errors stopped it; center the features with standardScaler, or raise ${loss === "squares" ? strength : "tolerance"}`;
+  warnUnconverged(operation, roundCount, remedy);
 }

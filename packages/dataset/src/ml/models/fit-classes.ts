@@ -1,10 +1,13 @@
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { ClassBlocks } from "../data/weights.ts";
 import { addLogisticSums, logisticKernel, type LogisticArgs, type LogisticSums } from "../kernels/logistic.ts";
-import { momentsKernel } from "../kernels/moments.ts";
+import { mergeMoments, momentsKernel } from "../kernels/moments.ts";
 import { dependentColumn } from "../data/read-moments.ts";
 import { readSample, type Sample } from "../data/read-sample.ts";
-import { solveSymmetric } from "../kernels/solve-symmetric.ts";
+import { solveSymmetric, type Solution } from "../kernels/solve-symmetric.ts";
+import { solveLasso } from "../kernels/solve-lasso.ts";
+import { absoluteSum, dot } from "../kernels/vector-math.ts";
+import { readPenalties, type AnyPenalty, type Penalties } from "./penalty.ts";
 
 /** Newton's method needs fewer than ten rounds, unless the classes can be separated. */
 const roundsMax = 100;
@@ -28,7 +31,7 @@ const sampleProductsMax = 1e8;
  * Minimizes the loss by Newton's method, on features with a mean of about 0 and a deviation of about 1. The last column of the blocks is
  * the label. The weights of a sample are near those of all rows, so that two or three rounds over all rows are enough.
  */
-export async function fitClasses(blocks: ClassBlocks, ridge: number): Promise<LogisticFit> {
+export async function fitClasses(blocks: ClassBlocks, penalty: AnyPenalty): Promise<LogisticFit> {
   const { names } = blocks;
   const rowsMax = Math.min(10_000, Math.ceil(sampleProductsMax / names.length ** 2));
   const sample = await readSample(blocks, { rowsMax });
@@ -37,9 +40,15 @@ export async function fitClasses(blocks: ClassBlocks, ridge: number): Promise<Lo
   const totalWeight = blocks.totals.reduce((sum, total) => sum + total, 0);
   const scale = scaleOf(sample);
   const start = new Float64Array(names.length);
+  const squares = penalty.isStandardized === true ? await readSquares(blocks) : new Float64Array(names.length - 1);
+  const { lassos, ridges } = await readPenalties(blocks, penalty, { total: totalWeight, squares, isLinear: false });
+  const penaltiesFor = (share: number): Penalties => ({
+    lassos: scale.deviations.map((deviation, i) => (share * (lassos[i] as number)) / deviation),
+    ridges: scale.deviations.map((deviation, i) => (share * (ridges[i] as number)) / deviation / deviation),
+  });
   const ofSample: Problem = {
     ...{ names, rowCount, ...scale },
-    ridge: (ridge * rowCount) / totalWeight,
+    ...penaltiesFor(rowCount / totalWeight),
     run: (args) => [logisticKernel([sample], args)],
   };
   const found = await minimize(ofSample, start).catch((thrown: unknown) => {
@@ -48,8 +57,21 @@ export async function fitClasses(blocks: ClassBlocks, ridge: number): Promise<Lo
     return start;
   });
   if (isComplete) return unscale(found, scale);
-  const ofAll: Problem = { names, ridge, rowCount: totalWeight, ...scale, run: (args) => blocks.run("logistic", args) };
+  const ofAll: Problem = {
+    names,
+    ...penaltiesFor(1),
+    rowCount: totalWeight,
+    ...scale,
+    run: (args) => blocks.run("logistic", args),
+  };
   return unscale(await minimize(ofAll, found), scale);
+}
+
+/** Returns the sum of the squared distances from the mean for each feature. */
+async function readSquares(blocks: ClassBlocks): Promise<Float64Array> {
+  const width = blocks.names.length;
+  const { products } = mergeMoments(await blocks.run("moments", { width, isDiagonal: true }), width);
+  return new Float64Array(width - 1).map((_, i) => products[i * width + i] as number);
 }
 
 type Scale = Pick<LogisticArgs, "means" | "deviations">;
@@ -67,36 +89,33 @@ function unscale(weights: Float64Array, { means, deviations }: Scale): LogisticF
   return { coefficients, intercept: coefficients.reduce((rest, c, i) => rest - c * (means[i] as number), last) };
 }
 
-interface Problem extends Scale {
+interface Problem extends Scale, Penalties {
   /** The features and the label. */
   readonly names: readonly string[];
-  readonly ridge: number;
   readonly rowCount: number;
   readonly run: (args: LogisticArgs) => Promise<readonly LogisticSums[]> | readonly LogisticSums[];
 }
 
-/** Returns the loss of all rows with its derivatives. */
+/** Returns the loss of all rows with its derivatives, which leave out the L1 penalty. */
 async function lossAt(weights: Float64Array, problem: Problem): Promise<LogisticSums> {
-  const { ridge, means, deviations, run } = problem;
+  const { lassos, ridges, means, deviations, run } = problem;
   const sums = addLogisticSums(await run({ means, deviations, weights }), weights.length);
-  return addPenalty(
-    sums,
-    weights,
-    deviations.map((deviation) => ridge / deviation / deviation),
-  );
+  sums.loss += absoluteSum(weights, lassos);
+  return addPenalty(sums, weights, ridges);
 }
 
 async function minimize(problem: Problem, start: Float64Array): Promise<Float64Array> {
-  const { names, ridge, rowCount } = problem;
+  const { names, lassos, ridges, rowCount } = problem;
+  const isPenalized = [...lassos, ...ridges].some((factor) => factor > 0);
   let weights = start;
   let current = await lossAt(weights, problem);
   for (let round = 0; round < roundsMax; round += 1) {
-    const solution = solveSymmetric(current.curvature, current.gradient);
+    const solution = stepOf(weights, current, lassos);
     if (!solution.isUnique) throw round === 0 ? dependentColumn(names.slice(0, -1), solution.column) : separated(names);
     const step = solution.values;
-    const gain = step.reduce((sum, value, i) => sum + value * (current.gradient[i] as number), 0);
     const weightsAfter = (share: number): Float64Array =>
       weights.map((weight, i) => weight - share * (step[i] as number));
+    const gain = dot(step, current.gradient) + absoluteSum(weights, lassos) - absoluteSum(weightsAfter(1), lassos);
     if (gain <= tolerance * current.loss) return weightsAfter(1);
     let share = 1;
     let next = await lossAt(weightsAfter(share), problem);
@@ -107,9 +126,16 @@ async function minimize(problem: Problem, start: Float64Array): Promise<Float64A
     }
     weights = weightsAfter(share);
     current = next;
-    if (ridge === 0 && current.loss < separatedLoss * rowCount) throw separated(names);
+    if (!isPenalized && current.loss < separatedLoss * rowCount) throw separated(names);
   }
   throw separated(names);
+}
+
+/** Returns the way from the minimum of the quadratic model to the weights. With an L1 penalty this is the proximal Newton method. */
+function stepOf(weights: Float64Array, { gradient, curvature }: LogisticSums, lassos: Float64Array): Solution {
+  if (lassos.every((lasso) => lasso === 0)) return solveSymmetric(curvature, gradient);
+  const { values } = solveLasso({ start: weights, gradient, curvature, lassos });
+  return { isUnique: true, values: weights.map((weight, i) => weight - (values[i] as number)) };
 }
 
 function addPenalty(sums: LogisticSums, weights: Float64Array, penalties: Float64Array): LogisticSums {

@@ -27,8 +27,8 @@ import {
   withoutNaN,
   type FeatureList,
 } from "../data/feature-columns.ts";
-import { withBlocks, type FeatureBlocks } from "../data/feature-blocks.ts";
-import type { AssignedRows } from "../kernels/clusters.ts";
+import { withBlocks } from "../data/feature-blocks.ts";
+import { moveCenters } from "./move-centers.ts";
 import type { Estimator, FeaturesAndLabel, FitOptions, Model } from "../stage.ts";
 import { warnUnconverged } from "../../base/convergence.ts";
 import { intType } from "../../plan/data-type.ts";
@@ -88,7 +88,7 @@ export function kMeans<const F extends string>(
   checkFraction("kMeans: tolerance", tolerance, 1);
   const kind = "k-means";
   const modelOf = (list: FeatureList, fitted: Omit<KMeansModelData, keyof FeatureData>): KMeansModel<F> =>
-    createModel({ kind, ...list, ...fitted }, () => [
+    createModel("kMeans", { kind, ...list, ...fitted }, () => [
       {
         kernel: kernelOf("nearest", { shapes: shapesOf(list), centers: fitted.centers }),
         ...featureStep(list, {
@@ -102,7 +102,7 @@ export function kMeans<const F extends string>(
   const estimator = {
     async fit(frame: unknown, given?: FitOptions): Promise<KMeansModel<F>> {
       const fitOptions = checkFitOptions("fit", given);
-      return await withBlocks({ frame, features, isKept: true }, fitOptions, async (blocks) => {
+      return await withBlocks({ operation: "kMeans", frame, features, isKept: true }, fitOptions, async (blocks) => {
         const start = await chooseCenters(blocks, { clusterCount, seed });
         const { centers, costs, hasConverged } = await moveCenters(blocks, start, { rounds, tolerance });
         if (!hasConverged) warnUnconverged("kMeans", rounds, "raise rounds or tolerance");
@@ -129,47 +129,8 @@ export function kMeans<const F extends string>(
   return estimator as unknown as Estimator<FeaturesAndLabel<F>, KMeansModel<F>>;
 }
 
-/** Moves each center to the mean of its rows, until the cost hardly falls. */
-async function moveCenters(
-  blocks: FeatureBlocks,
-  start: Float64Array,
-  { rounds, tolerance }: { readonly rounds: number; readonly tolerance: number },
-): Promise<{ readonly centers: Float64Array; readonly costs: readonly number[]; readonly hasConverged: boolean }> {
-  const width = blocks.names.length;
-  const assign = async (centers: Float64Array): Promise<AssignedRows[]> =>
-    await blocks.run(blocks.isSparse ? "assignSparse" : "assign", { width, centers });
-  let centers = start;
-  let assigned = await assign(centers);
-  const costs = [costOf(assigned)];
-  for (let round = 0; round < rounds; round += 1) {
-    const moved = meansOf(assigned, centers, width);
-    assigned = await assign(moved);
-    const before = costs.at(-1) as number;
-    const cost = costOf(assigned);
-    // Only rounding can raise the cost.
-    if (!(cost < before)) return { centers, costs, hasConverged: true };
-    centers = moved;
-    costs.push(cost);
-    if (before - cost < tolerance * before) return { centers, costs, hasConverged: true };
-  }
-  return { centers, costs, hasConverged: costs.at(-1) === 0 };
-}
-
-function costOf(assigned: readonly AssignedRows[]): number {
-  return assigned.reduce((sum, { cost }) => sum + cost, 0);
-}
-
-/** Returns the means of the rows of each center. A center without rows stays. */
-function meansOf(assigned: readonly AssignedRows[], centers: Float64Array, width: number): Float64Array {
-  return centers.map((value, at) => {
-    const count = assigned.reduce((sum, { counts }) => sum + (counts[Math.floor(at / width)] as number), 0);
-    const offset = assigned.reduce((sum, { offsets }) => sum + (offsets[at] as number), 0);
-    return count === 0 ? value : value + offset / count;
-  });
-}
-
 /** Returns the index of the nearest center. NULL if a feature is NULL or NaN. */
-function clusterColumn(list: FeatureList, centers: KMeansModelData["centers"]): Column<number | null> {
+export function clusterColumn(list: FeatureList, centers: KMeansModelData["centers"]): Column<number | null> {
   const columns = featureColumns(list);
   const distances = centers.map((center) =>
     sumOfColumns(

@@ -1,6 +1,5 @@
 import type { OptionChecker } from "../../base/option-checker.ts";
 import {
-  checkRidge,
   convergenceOf,
   createModel,
   featuresOf,
@@ -20,15 +19,18 @@ import { doubleType } from "../../plan/data-type.ts";
 import { checkWeights, type WeightOptions } from "../data/weights.ts";
 import { fitByGradient } from "./fit-by-gradient.ts";
 import { linearScores } from "./linear-scores.ts";
-import { checkFitOptions, mlOptionChecker, regParam } from "../ml-options.ts";
+import { checkFitOptions, mlOptionChecker } from "../ml-options.ts";
+import { warnUnconverged } from "../../base/convergence.ts";
+import { solveLasso } from "../kernels/solve-lasso.ts";
+import { checkPenalty, foreignPenalties, penaltiesOf, type AnyPenalty, type PenaltyOptions } from "./penalty.ts";
 
 /** Options of {@link linearRegression}. */
-export interface LinearRegressionOptions<F extends string, L extends string> extends WeightOptions {
+export interface LinearRegressionOptions<F extends string, L extends string> extends WeightOptions, PenaltyOptions {
   /** Columns to predict from. Spark: `featuresCol`. */
   readonly features: readonly F[];
   /** Column to predict. Spark: `labelCol`. */
   readonly label: L;
-  /** Penalty on the sum of the squared coefficients, as `alpha` of scikit-learn's `Ridge`. Default: 0. Spark: `regParam`, on another scale. */
+  /** Penalty on the sum of the squared coefficients, as `alpha` of scikit-learn's `Ridge`. Default: 0. For the scale of Spark, use `penalty`. */
   readonly ridge?: number;
 }
 
@@ -48,11 +50,14 @@ export interface LinearModel<F extends string = string>
 
 const checkNames: OptionChecker<LinearRegressionOptions<string, string>> = mlOptionChecker<
   LinearRegressionOptions<string, string>
->({ features: true, label: true, ridge: true, weight: true }, { foreign: { regParam } });
+>(
+  { features: true, label: true, ridge: true, penalty: true, lassoShare: true, isStandardized: true, weight: true },
+  { flags: ["isStandardized"], foreign: foreignPenalties },
+);
 
 /**
- * Predicts a number as a weighted sum of columns, with the least squared error. It solves the normal equations, and uses L-BFGS for
- * vectors with 2,048 entries or more.
+ * Predicts a number as a weighted sum of columns, with the least squared error. It solves the normal equations, by coordinate descent
+ * if `lassoShare` is above 0. It uses L-BFGS for vectors with 2,048 entries or more.
  *
  * ```ts
  * import { createContext } from "@tutti/dataset";
@@ -73,13 +78,13 @@ export function linearRegression<const F extends string, const L extends string>
   options: LinearRegressionOptions<F, L>,
 ): Estimator<FeaturesAndLabel<F, L>, LinearModel<F>> {
   checkNames("linearRegression", options);
-  const { label, weight, ridge = 0 } = options;
+  const { label, weight } = options;
   const features = checkFeatures("linearRegression", options.features);
-  checkRidge("linearRegression", ridge);
+  const penalty = checkPenalty("linearRegression", options);
   checkWeights("linearRegression", { ...(weight !== undefined && { weight }) });
   const kind = "linear-regression";
   const modelOf = (list: FeatureList, fitted: Omit<LinearModelData, keyof FeatureData>): LinearModel<F> =>
-    createModel({ kind, ...list, ...fitted }, () => {
+    createModel("linearRegression", { kind, ...list, ...fitted }, () => {
       const scores = linearScores(list, {
         coefficients: [fitted.coefficients],
         intercepts: [fitted.intercept],
@@ -90,10 +95,10 @@ export function linearRegression<const F extends string, const L extends string>
   const estimator = {
     async fit(frame: unknown, given?: FitOptions): Promise<LinearModel<F>> {
       const isWide = (featureCount: number): boolean => featureCount >= momentsWidthMax;
-      const columns = { frame, features, numbers: [label], weight, isKept: isWide };
+      const columns = { operation: "linearRegression", frame, features, numbers: [label], weight, isKept: isWide };
       return await withBlocks(columns, checkFitOptions("fit", given), async (blocks) => {
         if (blocks.isSparse && isWide(blocks.names.length - 1)) {
-          const settings = { operation: "linearRegression", loss: "squares", classes: [], ridge } as const;
+          const settings = { operation: "linearRegression", loss: "squares", classes: [], penalty } as const;
           const {
             coefficients: [coefficients = []],
             intercepts: [intercept = 0],
@@ -102,13 +107,13 @@ export function linearRegression<const F extends string, const L extends string>
           return modelOf(blocks.list, { coefficients, intercept, hasConverged });
         }
         const moments = await readMoments(blocks);
-        const coefficients = solveLeastSquares(moments, blocks.names.slice(0, -1), ridge);
+        const { coefficients, hasConverged } = solveLeastSquares(moments, blocks.names.slice(0, -1), penalty);
         const { means } = moments;
         const intercept = coefficients.reduce(
           (rest, coefficient, index) => rest - coefficient * (means[index] as number),
           means.at(-1) as number,
         );
-        return modelOf(blocks.list, { coefficients, intercept, hasConverged: true });
+        return modelOf(blocks.list, { coefficients, intercept, hasConverged });
       });
     },
     load(data: unknown): LinearModel<F> {
@@ -121,12 +126,23 @@ export function linearRegression<const F extends string, const L extends string>
 }
 
 /** Solves the normal equations of columns that are scaled to length 1, so that units do not matter. The last column is the label. Changes the moments. */
-function solveLeastSquares({ products }: Moments, features: readonly string[], ridge: number): number[] {
+function solveLeastSquares(
+  { products, rowCount: total }: Moments,
+  features: readonly string[],
+  penalty: AnyPenalty,
+): { readonly coefficients: number[]; readonly hasConverged: boolean } {
   const size = features.length;
   const width = size + 1;
-  const lengths = features.map((_, i) => Math.sqrt(Math.max(0, products[i * width + i] as number)));
+  const squares = Float64Array.from(features, (_, i) => Math.max(0, products[i * width + i] as number));
+  const { lassos, ridges } = penaltiesOf(penalty, {
+    total,
+    squares,
+    labelSquares: products.at(-1) as number,
+    divisor: total,
+  });
+  const lengths = squares.map(Math.sqrt);
   const constant = lengths.indexOf(0);
-  if (constant >= 0 && ridge === 0) throw dependentColumn(features, constant);
+  if (constant >= 0 && penalty.ridge === 0) throw dependentColumn(features, constant);
   const scales = Float64Array.from(lengths, (length) => (length === 0 ? 1 : length));
   // Each entry moves to a lower position, so that the matrix can overwrite the products.
   const matrix = products.subarray(0, size * size);
@@ -136,12 +152,24 @@ function solveLeastSquares({ products }: Moments, features: readonly string[], r
     for (let j = i; j < size; j += 1) {
       matrix[i * size + j] = (products[i * width + j] as number) / scale / (scales[j] as number);
     }
-    matrix[i * size + i] = (matrix[i * size + i] as number) + ridge / scale / scale;
+    matrix[i * size + i] = (matrix[i * size + i] as number) + (ridges[i] as number) / scale / scale;
     right[i] = (products[i * width + size] as number) / scale;
   }
+  const unscale = (value: number, i: number): number => value / (scales[i] as number);
+  if (lassos.some((lasso) => lasso > 0)) {
+    const found = solveLasso({
+      start: new Float64Array(size),
+      gradient: right.map((value) => -value),
+      curvature: matrix,
+      lassos: lassos.map(unscale),
+    });
+    if (!found.hasConverged)
+      warnUnconverged("linearRegression", found.roundCount, "raise penalty, or lower lassoShare");
+    return { coefficients: Array.from(found.values, unscale), hasConverged: found.hasConverged };
+  }
   // With a ridge the solution is unique. The systems of categories take only a few rounds.
-  const values = ridge > 0 && size > 128 ? solveByGradients(matrix, right) : undefined;
+  const values = penalty.ridge !== 0 && size > 128 ? solveByGradients(matrix, right) : undefined;
   const solution = values === undefined ? solveSymmetric(matrix, right) : ({ isUnique: true, values } as const);
   if (!solution.isUnique) throw dependentColumn(features, solution.column);
-  return Array.from(solution.values, (value, i) => value / (scales[i] as number));
+  return { coefficients: Array.from(solution.values, unscale), hasConverged: true };
 }

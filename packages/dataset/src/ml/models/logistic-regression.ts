@@ -5,7 +5,6 @@ import { col } from "../../frame/functions/core-functions.ts";
 import { t } from "../../frame/columns/schema.ts";
 import { doubleType } from "../../plan/data-type.ts";
 import {
-  checkRidge,
   convergenceOf,
   createModel,
   featuresOf,
@@ -22,7 +21,7 @@ import { withBlocks } from "../data/feature-blocks.ts";
 import { checkFeatures, type FeatureList } from "../data/feature-columns.ts";
 import { checkTwoClasses } from "../data/read-classes.ts";
 import { checkWeights, weighClasses, type ClassBlocks, type ClassWeightOptions } from "../data/weights.ts";
-import { checkFitOptions, mlOptionChecker, regParam } from "../ml-options.ts";
+import { checkFitOptions, mlOptionChecker } from "../ml-options.ts";
 import type { Estimator, FeaturesAndLabel, FitOptions, Model } from "../stage.ts";
 import { kernelOf, type Step } from "../steps/step.ts";
 import { fitByGradient } from "./fit-by-gradient.ts";
@@ -30,13 +29,14 @@ import { fitClasses } from "./fit-classes.ts";
 import type { LinearRegressionOptions } from "./linear-regression.ts";
 import { linearScores } from "./linear-scores.ts";
 import { readWeightlessClasses, withoutFactorsOf } from "./weightless-classes.ts";
+import { checkPenalty, foreignPenalties, type AnyPenalty, type PenaltyOptions } from "./penalty.ts";
 
 /** Options of {@link logisticRegression}. */
 export interface LogisticRegressionOptions<F extends string, L extends string, M extends boolean = false>
-  extends Pick<LinearRegressionOptions<F, L>, "features">, ClassWeightOptions {
+  extends Pick<LinearRegressionOptions<F, L>, "features">, ClassWeightOptions, PenaltyOptions {
   /** Column with the class: a boolean, 0 and 1, or more than two numbers. Spark: `labelCol`. */
   readonly label: L;
-  /** Penalty on half the sum of the squared coefficients, as `1 / C` of scikit-learn. Default: 0. Spark: `regParam`, on another scale. */
+  /** Penalty on half the sum of the squared coefficients, as `1 / C` of scikit-learn. Default: 0. For the scale of Spark, use `penalty`. */
   readonly ridge?: number;
   /**
    * True: each class has its own coefficients, and the type of the model has the column `probabilities`. False: more than two classes are
@@ -83,13 +83,19 @@ const checkNames: OptionChecker<AnyOptions> = mlOptionChecker<AnyOptions>(
     features: true,
     label: true,
     ridge: true,
+    penalty: true,
+    lassoShare: true,
+    isStandardized: true,
     weight: true,
     classWeights: true,
     isMultinomial: true,
     rounds: true,
     tolerance: true,
   },
-  { flags: ["isMultinomial"], foreign: { regParam, C: { remedy: "use ridge, which is 1 / C" } } },
+  {
+    flags: ["isMultinomial", "isStandardized"],
+    foreign: { ...foreignPenalties, C: { remedy: "use ridge, which is 1 / C" } },
+  },
 );
 
 const operation = "logisticRegression";
@@ -102,23 +108,28 @@ export function logisticRegression<const F extends string, const L extends strin
   options: LogisticRegressionOptions<F, L, M>,
 ): Estimator<FeaturesAndLabel<F, L>, LogisticModel<F, M>> {
   const settings = checkNames(operation, options);
-  const { label, weight, ridge = 0, rounds = 1, tolerance = 0 } = settings;
+  const { label, weight, rounds = 1, tolerance = 0 } = settings;
   const features = checkFeatures(operation, options.features);
-  checkRidge(operation, ridge);
+  const penalty = checkPenalty(operation, settings);
   checkWeights(operation, settings);
   checkCount(`${operation}: rounds`, rounds, 1);
   checkFraction(`${operation}: tolerance`, tolerance, 1);
   const kind = "logistic-regression";
   const modelOf = (list: FeatureList, fitted: Fitted): LogisticModel<F, M> =>
-    createModel({ kind, ...list, ...fitted }, () => logisticSteps(list, fitted), fitted.classes === undefined ? 1 : 2);
+    createModel(
+      operation,
+      { kind, ...list, ...fitted },
+      () => logisticSteps(list, fitted),
+      fitted.classes === undefined ? 1 : 2,
+    );
   const estimator = {
     async fit(frame: unknown, given?: FitOptions): Promise<LogisticModel<F, M>> {
-      const columns = { frame, features, numbers: [label], weight, isKept: true };
+      const columns = { operation, frame, features, numbers: [label], weight, isKept: true };
       const fitOptions = checkFitOptions("fit", given);
       return await withBlocks(columns, fitOptions, async (blocks) => {
         const weightless = await readWeightlessClasses(frame as DataFrame, settings, fitOptions);
         const weighed = await weighClasses(blocks, withoutFactorsOf(weightless, settings));
-        return modelOf(blocks.list, await fitLogistic(weighed, weightless, settings));
+        return modelOf(blocks.list, await fitLogistic(weighed, weightless, { ...settings, penalty }));
       });
     },
     load(data: unknown): LogisticModel<F, M> {
@@ -142,14 +153,18 @@ export function logisticRegression<const F extends string, const L extends strin
 /** The score of a class without weight. The scores of the other classes have the sum 0, so its probability is 0 for all features. */
 const weightlessScore = -1000;
 
-async function fitLogistic(blocks: ClassBlocks, weightless: readonly number[], options: AnyOptions): Promise<Fitted> {
+async function fitLogistic(
+  blocks: ClassBlocks,
+  weightless: readonly number[],
+  options: Omit<AnyOptions, "penalty"> & { readonly penalty: AnyPenalty },
+): Promise<Fitted> {
   const classes = [...new Set([...blocks.classes, ...weightless])].toSorted((a, b) => a - b);
-  const { ridge = 0, isMultinomial = classes.length > 2, rounds, tolerance } = options;
+  const { penalty, isMultinomial = classes.length > 2, rounds, tolerance } = options;
   if (!isMultinomial) checkTwoClasses(blocks, classes);
   if (!isMultinomial && !blocks.isSparse && rounds === undefined && tolerance === undefined)
-    return { ...(await fitClasses(blocks, ridge)), hasConverged: true };
+    return { ...(await fitClasses(blocks, penalty)), hasConverged: true };
   const loss = isMultinomial ? "softmax" : "logistic";
-  const found = await fitByGradient(blocks, { operation, loss, classes: blocks.classes, ridge, rounds, tolerance });
+  const found = await fitByGradient(blocks, { operation, loss, classes: blocks.classes, penalty, rounds, tolerance });
   const scores = isMultinomial ? classes.map((one) => blocks.classes.indexOf(one)) : [0];
   const coefficients = scores.map((at) => found.coefficients[at] ?? blocks.names.slice(1).map(() => 0));
   const intercepts = scores.map((at) => found.intercepts[at] ?? weightlessScore);

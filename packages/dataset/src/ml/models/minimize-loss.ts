@@ -22,7 +22,7 @@ export interface Minimum extends LossAt {
 }
 
 /** A step, and the change of the gradient that it caused. */
-interface Change {
+export interface Change {
   readonly step: Float64Array;
   readonly turn: Float64Array;
   readonly curvature: number;
@@ -31,12 +31,11 @@ interface Change {
 /** Bounds the memory of the changes. */
 const historyValuesMax = 8_000_000;
 /** Sums over many rows can differ by this part of them. */
-const roundingShare = 1e-11;
+export const roundingShare = 1e-11;
 
 /** Minimizes a loss by L-BFGS. The coordinates must be scaled so that the second derivatives are near 1. */
 export async function minimizeLoss(start: Float64Array, problem: Minimization): Promise<Minimum> {
   const { lossAt, rounds, tolerance, lossMin } = problem;
-  const historyMax = Math.max(5, Math.min(50, Math.floor(historyValuesMax / 2 / start.length)));
   const history: Change[] = [];
   let current = await lossAt(start);
   const lengthMax = tolerance * Math.sqrt(current.loss);
@@ -45,17 +44,23 @@ export async function minimizeLoss(start: Float64Array, problem: Minimization): 
     const isOver = hasConverged || roundCount === rounds || current.loss < lossMin;
     const next = isOver ? undefined : await searchLine(current, directionOf(current.gradient, history), lossAt);
     if (next === undefined) return { ...current, hasConverged, roundCount };
-    const [step, turn] = [next.point.slice(), next.gradient.slice()];
-    addTimes(step, current.point, -1);
-    addTimes(turn, current.gradient, -1);
-    const curvature = dot(step, turn);
-    if (curvature > 0 && history.push({ step, turn, curvature }) > historyMax) history.shift();
+    addChange(history, current, next);
     current = next;
   }
 }
 
+/** Adds the change between two points to the history, and drops the oldest one if that is full. */
+export function addChange(history: Change[], from: LossAt, to: LossAt): void {
+  const [step, turn] = [to.point.slice(), to.gradient.slice()];
+  addTimes(step, from.point, -1);
+  addTimes(turn, from.gradient, -1);
+  const curvature = dot(step, turn);
+  const historyMax = Math.max(5, Math.min(50, Math.floor(historyValuesMax / 2 / step.length)));
+  if (curvature > 0 && history.push({ step, turn, curvature }) > historyMax) history.shift();
+}
+
 /** Multiplies the negative gradient by the inverse Hessian that the changes imply (Nocedal and Wright, algorithm 7.4). */
-function directionOf(gradient: Float64Array, history: readonly Change[]): Float64Array {
+export function directionOf(gradient: Float64Array, history: readonly Change[]): Float64Array {
   let direction = gradient.map((value) => -value);
   const shares = history.toReversed().map(({ step, turn, curvature }) => {
     const share = dot(step, direction) / curvature;

@@ -96,12 +96,22 @@ export function naiveBayes<const F extends string, const L extends string>(
   const kind = "naive-bayes";
   const modelOf = (list: FeatureList, fitted: Omit<NaiveBayesModelData, keyof FeatureData | "distribution">) => {
     const data: NaiveBayesModelData = { kind, ...list, distribution, ...fitted };
-    return createModel<NaiveBayesModel<F>>(data, () => classSteps(sharesStep(list, data), fitted.classes));
+    return createModel<NaiveBayesModel<F>>("naiveBayes", data, () =>
+      classSteps(sharesStep(list, data), fitted.classes),
+    );
   };
   const estimator = {
     async fit(frame: unknown, given?: FitOptions): Promise<NaiveBayesModel<F>> {
       const fitOptions = checkFitOptions("fit", given);
-      const columns = { frame, features, numbers: [label], weight, isSparse: true, isKept: true };
+      const columns = {
+        operation: "naiveBayes",
+        frame,
+        features,
+        numbers: [label],
+        weight,
+        isSparse: true,
+        isKept: true,
+      };
       return await withBlocks(columns, fitOptions, async (read) => {
         const blocks = await weighClasses(read, options);
         const { classes, totals, names } = blocks;

@@ -1,5 +1,4 @@
-import { DatasetError } from "../../base/dataset-error.ts";
-import { isSparse, wrongLengthText, type Vector } from "./vector.ts";
+import { hasLength, isSparse, type Vector } from "./vector.ts";
 
 /** A feature of a model. */
 export interface FeatureShape {
@@ -42,12 +41,10 @@ export class FeatureRow {
   }
 
   #addVector(vector: Vector | null, first: number, size: number, name: string): void {
-    if (vector === null) {
+    if (!hasLength(vector, size, name)) {
       for (let at = 0; at < size; at += 1) this.#add(first + at, null);
       return;
     }
-    if ((isSparse(vector) ? vector.size : vector.length) !== size)
-      throw new DatasetError("invalid-value", wrongLengthText(name, size));
     if (isSparse(vector)) {
       const { indices, values } = vector;
       for (let at = 0; at < indices.length; at += 1) this.#add(first + (indices[at] as number), values[at] as number);

@@ -71,6 +71,33 @@ export function nearestStep({ shapes, centers }: DistanceArgs): ModelStep {
   return (inputs) => (row.read(inputs) ? indexOfBest(measure(), -1) : null);
 }
 
+/** The division of a cluster in two. */
+export interface ClusterSplit {
+  /** Index of the divided cluster. */
+  readonly cluster: number;
+  /** Two centers. Rows that are nearer to the second one move to a new cluster, whose index is that of the split plus 1. */
+  readonly centers: readonly (readonly number[])[];
+}
+
+/** Returns the cluster in which a row ends after all splits. */
+export function bisectStep({
+  shapes,
+  splits,
+}: {
+  readonly shapes: readonly FeatureShape[];
+  readonly splits: readonly ClusterSplit[];
+}): ModelStep {
+  const row = new FeatureRow(shapes);
+  const tests = splits.map(({ cluster, centers }) => ({ cluster, measure: distancesFrom(row, centers, undefined) }));
+  return (inputs) =>
+    row.read(inputs)
+      ? tests.reduce(
+          (own, { cluster, measure }, at) => (cluster === own && indexOfBest(measure(), -1) === 1 ? at + 1 : own),
+          0,
+        )
+      : null;
+}
+
 export interface NormalArgs extends DistanceArgs {
   /** The logarithm of a class is its constant, plus the squared distances from its center times these factors. */
   readonly factors: Lists;

@@ -2,13 +2,14 @@ import { DatasetError } from "../../base/dataset-error.ts";
 import { shorten } from "../../base/shorten.ts";
 import { isDenseOutput, openProgram, outputOf, planSteps, writerOf } from "./step-program.ts";
 import type { Step, StepInput } from "./step.ts";
+import { formOf } from "./input-rules.ts";
 
 export type PlainRow = Readonly<Record<string, unknown>>;
 
 /** Returns the function that computes the columns `outputs` of a row in this thread. */
 export function createPredictor(steps: readonly Step[], outputs: readonly string[]): (row: unknown) => PlainRow {
   const { program } = planSteps(
-    steps,
+    steps.map((step, index) => withKnownForms(step, steps.slice(0, index))),
     outputs.map((name) => ({ name, kind: "number" })),
   );
   const run = openProgram(program);
@@ -23,6 +24,15 @@ export function createPredictor(steps: readonly Step[], outputs: readonly string
       isDense || typeof value !== "object" ? outputOf(value, isDense) : structuredClone(value);
     return Object.fromEntries(outputs.map((name, at) => [name, copyOf(values[at], areDense[at] === true)]));
   };
+}
+
+/** Tells a step which of its inputs are vectors of earlier steps. The fields of a row have no types. */
+function withKnownForms(step: Step, earlier: readonly Step[]): Step {
+  const formOfInput = ({ name, kind }: StepInput): StepInput => {
+    const writer = earlier[writerOf(earlier, name)];
+    return { name, kind: writer === undefined ? kind : formOf(kind, writer.type) };
+  };
+  return { ...step, ...step.specialize?.(step.inputs.map(formOfInput)) };
 }
 
 /** Returns a value of a row. Names ignore case, as in frames, and undefined is NULL. */
@@ -59,6 +69,10 @@ function inputValue(value: unknown, { name, kind }: StepInput): unknown {
     case "words":
       if (Array.isArray(value) && value.every((word) => word === null || typeof word === "string")) return value;
       throw mismatch("an array of strings");
+    case "feature": {
+      const isVector = typeof value === "object" && ("length" in value || "indices" in value);
+      return inputValue(value, { name, kind: isVector ? "vector" : "number" });
+    }
     case "vector":
     case "sparse":
       if (Array.isArray(value) || ArrayBuffer.isView(value)) return Array.from(value as ArrayLike<unknown>, numberOf);

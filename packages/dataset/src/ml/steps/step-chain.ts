@@ -1,31 +1,33 @@
 import { serialize } from "node:v8";
-import { DatasetError } from "../../base/dataset-error.ts";
+import { assert } from "@tutti/stdx";
 import type { Column } from "../../frame/columns/column.ts";
 import { createFrame, sessionOf } from "../../frame/data-frame-handle.ts";
 import type { DataFrame, NamedColumns } from "../../frame/data-frame.ts";
 import { planOf } from "../../frame/frame-plan.ts";
 import { col } from "../../frame/functions/core-functions.ts";
 import { batchUdf } from "../../frame/functions/udf.ts";
-import { t, type Type } from "../../frame/columns/schema.ts";
+import { deferredNode } from "../../frame/session/deferred-plan.ts";
 import type { ColumnBatch } from "../../plan/column-batch.ts";
-import type { Schema } from "../../plan/data-type.ts";
+import type { DataType, Schema } from "../../plan/data-type.ts";
 import type { PlanNode } from "../../plan/plan-node.ts";
 import { mlTools, registerMlTools } from "../data/task-tools.ts";
-import { isDenseOutput, planSteps, type StepProgram } from "./step-program.ts";
-import type { InputKind, Step, StepInput } from "./step.ts";
+import { isDenseOutput, planSteps } from "./step-program.ts";
+import type { Step, StepInput } from "./step.ts";
+import { bindInputs, bindSteps, type BaseColumns, type ColumnReader } from "./bind-steps.ts";
+import { inputColumn, inputRules } from "./input-rules.ts";
 
 /**
  * A frame as the result of steps on another frame. The next stage computes its inputs from `base` in one kernel, so that sparse vectors
  * never become columns of the engine. The optimizer removes the columns that nothing reads.
  */
-export interface StepChain {
+interface StepChain {
   readonly base: DataFrame;
   readonly steps: readonly Step[];
 }
 
 const chains = new WeakMap<PlanNode, StepChain>();
 
-export function chainOf(frame: DataFrame): StepChain {
+function chainOf(frame: DataFrame): StepChain {
   const plan = planOf("transform", frame);
   const known = chains.get(plan);
   if (known !== undefined) return known;
@@ -37,26 +39,58 @@ export function chainOf(frame: DataFrame): StepChain {
   return { base: createFrame(session, moved), steps: inner.steps };
 }
 
-/** Adds the columns of steps to a frame. */
+function baseColumns(base: DataFrame, schema: Schema): BaseColumns {
+  const typeOfPath = (name: string): DataType => {
+    const [field] = sessionOf(base).knownSchemaOf(planOf("transform", base.select(col(name)))) ?? [];
+    assert(field !== undefined, "a projection of known columns has known columns");
+    return field.type;
+  };
+  return { schema, typeOfPath };
+}
+
+/** A chain with bound steps, and the columns that an estimator reads after them. */
+export interface CheckedColumns extends StepChain {
+  readonly inputs: readonly StepInput[];
+}
+
+/** Checks the columns of an estimator before it starts a job. */
+export async function checkColumns(frame: unknown, reader: ColumnReader): Promise<CheckedColumns> {
+  planOf("fit", frame);
+  const { base, steps: unbound } = chainOf(frame as DataFrame);
+  const columns = baseColumns(base, await base.schema());
+  const steps = bindSteps(unbound, columns);
+  return { base, steps, inputs: bindInputs(reader, steps, columns) };
+}
+
+/** Adds the columns of steps to a frame. If only files or a SQL text tell the types of the inputs, the first action plans the steps. */
 export function applySteps(frame: DataFrame, added: readonly Step[]): DataFrame {
   const { base, steps: earlier } = chainOf(frame);
   const steps = [...earlier, ...added];
-  const isOnSpark = sessionOf(frame).host.isOnSpark === true;
+  const session = sessionOf(base);
+  const input = planOf("transform", base);
+  const planFor = (schema: Schema): PlanNode =>
+    planOf("transform", addSteps(base, bindSteps(steps, baseColumns(base, schema))));
+  const known = session.knownSchemaOf(input);
+  const plan =
+    known === undefined
+      ? deferredNode(async (scope) => planFor((await session.analyze(input, scope)).schema), [input], {
+          isNarrow: true,
+        })
+      : planFor(known);
+  chains.set(plan, { base, steps });
+  return createFrame(session, plan);
+}
+
+function addSteps(base: DataFrame, steps: readonly Step[]): DataFrame {
+  const isOnSpark = sessionOf(base).host.isOnSpark === true;
   const isKernel = (step: Step): boolean => step.expressions === undefined || !(step.isSmall || isOnSpark);
-  let result: DataFrame;
-  if (added.some(isKernel)) {
-    const calls = steps.flatMap((step, index) =>
-      isKernel(step)
-        ? [{ step, index, name: `tutti step ${index}`, call: callOf(base, steps.slice(0, index + 1)) }]
-        : [],
-    );
-    const computed = addColumns(base, Object.fromEntries(calls.map(({ name, call }) => [name, call])));
-    const columnsOf = (step: Step, index: number): readonly Column<unknown>[] =>
-      isKernel(step) ? [col(`tutti step ${index}`)] : expressionsOf(step);
-    result = addInTurn(computed, steps, columnsOf).drop(...calls.map(({ name }) => name));
-  } else result = addInTurn(frame, added, expressionsOf);
-  chains.set(planOf("transform", result), { base, steps });
-  return result;
+  const calls = steps.flatMap((step, index) =>
+    isKernel(step) ? [[`tutti step ${index}`, callOf(steps.slice(0, index + 1))] as const] : [],
+  );
+  if (calls.length === 0) return addInTurn(base, steps, expressionsOf);
+  const columnsOf = (step: Step, index: number): readonly Column<unknown>[] =>
+    isKernel(step) ? [col(`tutti step ${index}`)] : expressionsOf(step);
+  return addInTurn(addColumns(base, Object.fromEntries(calls)), steps, columnsOf).drop(...calls.map(([name]) => name));
 }
 
 /** Adds columns to a frame whose columns the compiler does not know. */
@@ -91,38 +125,6 @@ function addInTurn(
   return current;
 }
 
-export const sparseType: Type<unknown> = t.struct({ size: t.int, indices: t.array(t.int), values: t.array(t.double) });
-
-const inputTypes: Readonly<Record<InputKind, Type<unknown>>> = {
-  number: t.double,
-  label: t.string,
-  text: t.string,
-  words: t.array(t.string.nullable()),
-  vector: t.array(t.double.nullable()),
-  sparse: sparseType,
-};
-
-/** Returns the columns that a program reads, with their types. `schema`: undefined if it is not known yet. */
-export function inputColumns(
-  { inputs }: StepProgram,
-  schema: Schema | undefined,
-): { readonly column: Column<unknown>; readonly type: Type<unknown> }[] {
-  const kindOf = ({ name, kind }: StepInput): InputKind => {
-    const found = schema?.find((field) => field.name.toLowerCase() === name.toLowerCase());
-    if (kind === "words" && found?.type.kind === "string")
-      throw new DatasetError(
-        "type-mismatch",
-        `column ${JSON.stringify(name)} must have arrays of words, got strings; split them with tokenizer first`,
-      );
-    if (kind !== "vector" && kind !== "sparse") return kind;
-    return found === undefined ? kind : found.type.kind === "struct" ? "sparse" : "vector";
-  };
-  return inputs.map((input) => {
-    const type = inputTypes[kindOf(input)];
-    return { type, column: col(input.name).cast(type) };
-  });
-}
-
 interface KnownCall {
   readonly used: readonly Step[];
   readonly typesKey: string;
@@ -132,12 +134,11 @@ interface KnownCall {
 /** The engine keeps each function that it has called, so that a model reuses its function. */
 const knownCalls = new WeakMap<Step, KnownCall>();
 
-/** Returns the result of the last step, computed from the columns of `base` by kernels. */
-function callOf(base: DataFrame, steps: readonly Step[]): Column<unknown> {
+/** Returns the result of the last step, computed from the columns of the base by kernels. */
+function callOf(steps: readonly Step[]): Column<unknown> {
   const last = steps.at(-1) as Step;
   const { program, used } = planSteps(steps, [{ name: last.output, kind: "number" }]);
-  const columns = inputColumns(program, sessionOf(base).knownSchemaOf(planOf("transform", base)));
-  const params = columns.map(({ type }) => type.dataType);
+  const params = program.inputs.map(({ kind }) => inputRules[kind].type.dataType);
   const typesKey = JSON.stringify([params, program.calls.map(({ slots }) => slots)]);
   let known = knownCalls.get(last);
   if (known?.typesKey !== typesKey || known.used.some((step, index) => step !== used[index])) {
@@ -145,7 +146,7 @@ function callOf(base: DataFrame, steps: readonly Step[]): Column<unknown> {
     known = { used, typesKey, call: batchUdf(signature, batchFunction(serialize(program), isDenseOutput(last))) };
     knownCalls.set(last, known);
   }
-  return known.call(...columns.map(({ column }) => column));
+  return known.call(...program.inputs.map(inputColumn));
 }
 
 function batchFunction(program: Uint8Array, isDense: boolean): (batch: ColumnBatch) => readonly unknown[] {

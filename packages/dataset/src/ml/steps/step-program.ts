@@ -56,14 +56,15 @@ export function openProgram({ inputs, calls, results }: StepProgram): RowRunner 
     values: new Array<unknown>(call.slots.length).fill(null),
   }));
   const vectors = inputs.flatMap(({ name, kind }, slot) =>
-    kind === "vector" || kind === "sparse" ? [{ name, slot }] : [],
+    kind === "vector" || kind === "sparse" || kind === "feature" ? [{ name, slot }] : [],
   );
   const wanted = new Array<unknown>(results.length).fill(null);
   return (columns, row) => {
     for (let slot = 0; slot < inputs.length; slot += 1) slots[slot] = (columns[slot] as ArrayLike<unknown>)[row];
     if (vectors.length > 0) {
       for (const { name, slot } of vectors)
-        if (slots[slot] !== null && !Array.isArray(slots[slot])) checkSparse(name, slots[slot]);
+        if (typeof slots[slot] === "object" && slots[slot] !== null && !Array.isArray(slots[slot]))
+          checkSparse(name, slots[slot]);
     }
     for (let index = 0; index < opened.length; index += 1) {
       const { run, from, values } = opened[index] as (typeof opened)[number];
@@ -76,8 +77,8 @@ export function openProgram({ inputs, calls, results }: StepProgram): RowRunner 
 }
 
 /** True if users see the vectors of a step as arrays. */
-export function isDenseOutput({ size, type }: Step): boolean {
-  return size !== undefined && type.kind === "array";
+export function isDenseOutput({ type }: Step): boolean {
+  return type.kind === "array" && type.element.kind === "double";
 }
 
 export function outputOf(value: unknown, isDense: boolean): unknown {

@@ -45,6 +45,31 @@ export function tfIdfStep({ words, weights }: TfIdfArgs): OnWords<SparseVector> 
   return wordCounter(words.length, { entryOf: (word) => entries.get(word), weights, isNormalized: true });
 }
 
+export interface CountArgs {
+  readonly words: readonly string[];
+  readonly countMin: number;
+  readonly isBinary: boolean;
+}
+
+export function countStep({ words, countMin, isBinary }: CountArgs): OnWords<SparseVector> {
+  const entries = new Map(words.map((word, entry) => [word, entry]));
+  const count = wordCounter(words.length, {
+    entryOf: (word) => entries.get(word),
+    weights: undefined,
+    isNormalized: false,
+  });
+  if (countMin === 1 && !isBinary) return count;
+  return onWords((found) => {
+    const { size, indices, values } = count([found]) as SparseVector;
+    const least = countMin >= 1 ? countMin : countMin * found.length;
+    return {
+      size,
+      indices: indices.filter((_, at) => (values[at] as number) >= least),
+      values: values.filter((value) => value >= least).map((value) => (isBinary ? 1 : value)),
+    };
+  });
+}
+
 export function hashingStep(args: { readonly size: number; readonly isNormalized: boolean }): OnWords<SparseVector> {
   const { size, isNormalized } = args;
   return wordCounter(size, { entryOf: (word) => Math.abs(murmurHash(word)) % size, weights: undefined, isNormalized });

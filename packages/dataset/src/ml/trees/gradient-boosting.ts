@@ -113,10 +113,10 @@ function createBoosting<E>(operation: string, options: AnyOptions, isClassifier:
     );
   const kind = isClassifier ? "gradient-boosting-classifier" : "gradient-boosting-regressor";
   const modelOf = (list: FeatureList, fitted: Fitted): unknown =>
-    createModel({ kind, ...list, ...fitted }, () => boostingSteps(list, fitted));
+    createModel(operation, { kind, ...list, ...fitted }, () => boostingSteps(list, fitted));
   const estimator = {
     async fit(frame: unknown, given?: FitOptions): Promise<unknown> {
-      const columns = { frame, features, numbers: [label], weight, isKept: true };
+      const columns = { operation, frame, features, numbers: [label], weight, isKept: true };
       return await withBlocks(columns, checkFitOptions("fit", given), async (read) => {
         const blocks = isClassifier ? await weighClasses(read, options) : { ...read, classes: [], totals: [] };
         return modelOf(blocks.list, {

@@ -115,10 +115,10 @@ export function createTreeEstimator<E>({ operation, kind, options, forest }: Tre
   checkTreeLimits(operation, settings);
   checkWeights(operation, options);
   const modelOf = (list: FeatureList, fitted: Fitted): unknown =>
-    createModel({ kind, ...list, ...fitted }, () => forestSteps(list, fitted));
+    createModel(operation, { kind, ...list, ...fitted }, () => forestSteps(list, fitted));
   const estimator = {
     async fit(frame: unknown, given?: FitOptions): Promise<unknown> {
-      const columns = { frame, features, numbers: [label], weight, isKept: true };
+      const columns = { operation, frame, features, numbers: [label], weight, isKept: true };
       return await withBlocks(columns, checkFitOptions("fit", given), async (read) => {
         const blocks = isClassifier ? await weighClasses(read, options) : { ...read, classes: [] };
         const { classes } = blocks;

@@ -32,6 +32,8 @@ export function withSideKeys(node: PlanNode, analysis: PlanAnalysis, depth: numb
       if (plan === undefined || removesKey(node, plan)) return undefined;
       return analysis.analyze({ ...node, input: { kind: "analyzed", plan } });
     }
+    case "deferred":
+      return node.isNarrow === true && node.slot.plan !== undefined ? below(node.slot.plan) : undefined;
     default:
       return undefined;
   }

@@ -3,7 +3,7 @@ import { shorten } from "../../base/shorten.ts";
 import { checkModelData, createTransformer } from "../create-model.ts";
 import type { Step } from "../steps/step.ts";
 
-interface WordStage<T> {
+interface SettingsStage<T> {
   /** Name of the function that creates the stage. */
   readonly operation: string;
   /** Identifies the type of the stage in stored data. */
@@ -11,11 +11,14 @@ interface WordStage<T> {
   /** The options that decide the result. */
   readonly settings: Readonly<Record<string, unknown>>;
   /** Creates the stage with other settings, and checks them. */
-  readonly recreate: (settings: object) => T;
+  readonly recreate: (settings: Readonly<Record<string, unknown>>) => T;
 }
 
 /** Creates a transformer whose settings a saved pipeline keeps, because the later stages were fitted on its results. */
-export function createWordStage<T>({ operation, kind, settings, recreate }: WordStage<T>, step: Step): T {
+export function createSettingsStage<T>(
+  { operation, kind, settings, recreate }: SettingsStage<T>,
+  ...steps: readonly Step[]
+): T {
   const load = (data: unknown): T => {
     const saved = data === null ? settings : checkModelData(data, { kind });
     const changed = Object.keys(settings).filter(
@@ -29,5 +32,15 @@ export function createWordStage<T>({ operation, kind, settings, recreate }: Word
       );
     return stage;
   };
-  return createTransformer<T>(() => [step], { load, toJSON: () => ({ kind, ...settings }) });
+  return createTransformer<T>(operation, () => steps, { load, toJSON: () => ({ kind, ...settings }) });
+}
+
+/** Returns an infinite number as a string, because JSON has no such numbers. */
+export function encodeNumber(value: number): number | string {
+  return Number.isFinite(value) ? value : String(value);
+}
+
+/** Reverses {@link encodeNumber}. The stage checks the result. */
+export function decodeNumber(saved: unknown): number {
+  return saved === "Infinity" || saved === "-Infinity" ? Number(saved) : (saved as number);
 }
