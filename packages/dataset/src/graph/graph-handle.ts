@@ -29,6 +29,7 @@ import { graphTools, type TaskTools } from "./task-tools.ts";
 import type { VertexId } from "./vertex-id.ts";
 import { withFrame } from "./vertex-frame.ts";
 import {
+  checkBfsOptions,
   checkLabelOptions,
   checkMessageFunctions,
   checkPathOptions,
@@ -36,6 +37,7 @@ import {
   checkRankOptions,
   checkRunOptions,
 } from "./graph-options.ts";
+import { bfs, checkSearch, type AnyBfsOptions } from "./bfs.ts";
 
 /** Returns the values of a state: one for each vertex, or one for each of some places. */
 type ReadState<S> = (
@@ -179,6 +181,12 @@ export class GraphHandle {
     return await this.#result<PathState>(options, run, ({ distances }, { distanceMaps }) => ({
       values: distanceMaps(distances, ends),
     }));
+  }
+
+  async bfs(given: AnyBfsOptions): Promise<readonly unknown[]> {
+    const options = checkBfsOptions("bfs", given);
+    checkSearch(options);
+    return await repeatIfLost(async () => bfs(await this.#open(options), options));
   }
 
   async close(): Promise<void> {

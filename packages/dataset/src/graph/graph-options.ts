@@ -1,4 +1,5 @@
 import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
+import type { AnyBfsOptions } from "./bfs.ts";
 import type { LabelPropagationOptions, MessageFunctions, PregelOptions } from "./graph.ts";
 import type { PageRankOptions } from "./page-rank.ts";
 import type { GraphRunOptions } from "./run-round.ts";
@@ -46,4 +47,9 @@ export const checkPathOptions: OptionChecker<ShortestPathsOptions<VertexId>> = o
 >(
   { from: true, to: true, isWeighted: true, signal: true },
   { bare: "to", flags: ["isWeighted"], aliases: { landmarks: "to" } },
+);
+
+export const checkBfsOptions: OptionChecker<AnyBfsOptions> = optionChecker<AnyBfsOptions>(
+  { from: true, to: true, edgeFilter: true, lengthMax: true, pathsMax: true, signal: true },
+  { aliases: { fromExpr: "from", toExpr: "to", maxPathLength: "lengthMax" } },
 );

@@ -1,5 +1,7 @@
 import type { DataFrame } from "../frame/data-frame.ts";
 import type { Rdd } from "../rdd/rdd.ts";
+import type { BfsOptions } from "./bfs.ts";
+import type { GraphPath } from "./list-paths.ts";
 import type { Direction } from "./kernels/degrees.ts";
 import type { PageRankOptions } from "./page-rank.ts";
 import type { GraphRunOptions } from "./run-round.ts";
@@ -79,6 +81,11 @@ export interface Graph<K extends VertexId, V, E> extends AsyncDisposable {
   connectedComponents(options?: GraphRunOptions): Promise<VertexResult<K, K>>;
   /** Returns the distances between each vertex and some others, by their ids. Vertices without a path are left out of the map. */
   shortestPaths(options: ShortestPathsOptions<K>): Promise<VertexResult<K, ReadonlyMap<K, number>>>;
+  /**
+   * Returns the shortest paths from any vertex of `from` to any vertex of `to`, by a breadth-first search along the direction of the edges.
+   * All paths have the same length, and repeated edges give a path each. Empty: there is no path. GraphFrames: `bfs`.
+   */
+  bfs(options: BfsOptions<K, V, E>): Promise<GraphPath<K, V, E>[]>;
   /** Returns the number of triangles that each vertex is in. Directions, repeated edges and loops do not matter. */
   triangleCount(options?: GraphRunOptions): Promise<VertexResult<K, number>>;
   /**

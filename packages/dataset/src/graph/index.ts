@@ -3,6 +3,8 @@
  *
  * @module
  */
+export type { BfsOptions, VertexChoice } from "./bfs.ts";
+export type { GraphPath, PathEdge } from "./list-paths.ts";
 export { createGraph, type GraphRows, type GraphSource } from "./create-graph.ts";
 export type {
   Convergence,

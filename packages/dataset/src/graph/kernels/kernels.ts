@@ -1,3 +1,4 @@
+import { bfsBack, bfsRound, bfsStart } from "./bfs.ts";
 import { componentLabels, componentRound, componentStart } from "./connected-components.ts";
 import { degrees } from "./degrees.ts";
 import type { Kernel } from "./kernel.ts";
@@ -14,6 +15,9 @@ export type AnyKernel = Kernel<any, any, any, any, any>;
 
 export type KernelName =
   | "aggregate"
+  | "bfsBack"
+  | "bfsRound"
+  | "bfsStart"
   | "componentLabels"
   | "componentRound"
   | "componentStart"
@@ -33,6 +37,9 @@ export type KernelName =
 /** All kernels, by the name that tasks get. */
 export const kernels: Readonly<Record<KernelName, AnyKernel>> = {
   aggregate,
+  bfsBack,
+  bfsRound,
+  bfsStart,
   componentLabels,
   componentRound,
   componentStart,

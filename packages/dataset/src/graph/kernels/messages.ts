@@ -68,8 +68,8 @@ export function sendAlongEdges(
   values: readonly PackedColumn[],
   { send, merge, active }: Call,
 ): MessageBlock[] {
-  const ids = joined(edges.ids) as readonly VertexId[];
-  const vertexValues = joined(values);
+  const ids = joinColumns(edges.ids) as readonly VertexId[];
+  const vertexValues = joinColumns(values);
   const edgeValues = unpackColumn(edges.values);
   const inbox = new Inbox(placeCountOf(edges), merge);
   const { sources, targets, starts } = edges;
@@ -112,7 +112,7 @@ export function mergeBlocks(
   return inbox.block(0, count);
 }
 
-function joined(columns: readonly PackedColumn[]): unknown[] {
+export function joinColumns(columns: readonly PackedColumn[]): unknown[] {
   return columns.flatMap((column) => Array.from(unpackColumn(column)));
 }
 
