@@ -65,6 +65,13 @@ export const suites: readonly Suite[] = [
   },
   {
     kind: "interop",
+    name: "mllib",
+    about: "the same feature stages, elastic nets and clusters here and in Spark's MLlib",
+    program: "packages/dataset/test/ml/mllib/main.ts",
+    tools: ["javac", "venv"],
+    nightly: "",
+  },
+  {
     name: "scikit-learn",
     about: "the same models here and in scikit-learn, on its bundled data sets",
     program: "packages/dataset/test/ml/scikit-learn/main.ts",

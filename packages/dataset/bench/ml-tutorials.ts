@@ -69,14 +69,38 @@ export function openTutorials(tutti: Context, parts: Parts): BenchmarkCase[] {
       runOurs: async () => (await ridge.fit(tutti.read.parquet(categories))).stages[1].coefficients.length,
       runReference: () => peer("categories"),
     },
+    ...elasticNetCases(parts, { peer, reference }),
     ...treeCases(parts, { peer, reference }),
   ];
 }
 
-function treeCases(
-  { rows, features, onBoosted }: Parts,
-  { peer, reference }: { readonly peer: <A>(name: string, args?: object) => Promise<A>; readonly reference: string },
-): BenchmarkCase[] {
+interface Reference {
+  readonly peer: <A>(name: string, args?: object) => Promise<A>;
+  readonly reference: string;
+}
+
+/** Both sides minimize the same function, each to its default tolerance. */
+function elasticNetCases({ rows, features }: Parts, { peer, reference }: Reference): BenchmarkCase[] {
+  const [penalty, lassoShare] = [0.01, 0.5];
+  const options = { features, label: "label", penalty, lassoShare, isStandardized: false };
+  const kinds = [
+    ["linear", "ElasticNet", () => ml.linearRegression(options).fit(rows as DataFrame)],
+    ["logistic", "LogisticRegression with saga", () => ml.logisticRegression(options).fit(rows as DataFrame)],
+  ] as const;
+  return kinds.map(([kind, estimator, fit]) => {
+    let [ours, theirs]: [readonly number[], readonly number[]] = [[], []];
+    return {
+      ...{ name: `elastic net, ${kind}`, unit: "rows", unitCount: 1_000_000, targetRatioMax: 1 },
+      reference: `${reference}, ${estimator}`,
+      runOurs: async () => (ours = (await fit()).coefficients).length,
+      runReference: async () => (theirs = await peer<number[]>(`${kind}_net`, { penalty, share: lassoShare })).length,
+      note: () =>
+        `the coefficients differ by at most ${Math.max(...ours.map((one, i) => Math.abs(one - (theirs[i] as number)))).toExponential(0)}`,
+    };
+  });
+}
+
+function treeCases({ rows, features, onBoosted }: Parts, { peer, reference }: Reference): BenchmarkCase[] {
   const [frame, options] = [rows as DataFrame, { features, label: "label" }];
   const [forestRows, predictedCount] = [20_000, 100];
   let predictAll = (): number => 0;

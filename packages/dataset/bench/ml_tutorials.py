@@ -5,7 +5,7 @@ import os
 import polars
 from sklearn.ensemble import HistGradientBoostingClassifier, RandomForestClassifier
 from sklearn.feature_extraction.text import TfidfVectorizer
-from sklearn.linear_model import Ridge
+from sklearn.linear_model import ElasticNet, LogisticRegression, Ridge
 from sklearn.metrics import log_loss
 from sklearn.naive_bayes import MultinomialNB
 from sklearn.pipeline import make_pipeline
@@ -27,6 +27,15 @@ def texts(_features, _label):
 def categories(_features, _label):
     model = make_pipeline(OneHotEncoder(), Ridge(alpha=1)).fit(kept["x"].reshape(-1, 1), kept["y"])
     return len(model[1].coef_)
+
+
+def linear_net(features, label, penalty, share):
+    lasso, ridge = penalty * share, penalty * (1 - share) / label.std()
+    return ElasticNet(alpha=lasso + ridge, l1_ratio=lasso / (lasso + ridge)).fit(features, label).coef_.tolist()
+
+
+def logistic_net(features, label, penalty, share):
+    return LogisticRegression(C=1 / (penalty * len(label)), l1_ratio=share, solver="saga").fit(features, label).coef_[0].tolist()
 
 
 def boosting(features, label):

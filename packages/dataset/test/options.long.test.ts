@@ -196,23 +196,29 @@ function graphCalls(): Calls {
     "Graph.labelPropagation": (unknown) =>
       createGraph({ edges: edges.map(() => ({ source: 1, target: 1 })) }).labelPropagation(unknown),
     "Graph.pregel": (unknown) => graph.pregel({ ...messages, start: first, update: first, ...unknown }),
+    "Graph.bfs": (unknown) => graph.bfs({ from: [1], to: [1], ...unknown }),
     "Graph.shortestPaths": (unknown) => graph.shortestPaths({ from: [1], ...unknown }),
   };
 }
 
 const estimators: Readonly<Record<string, readonly [options: object]>> = {
   als: [{ user: "x", item: "x", rating: "y", rank: 1 }],
+  bisectingKMeans: [{ features: ["x"], clusterCount: 1 }],
+  countVectorizer: [{ column: "words", output: "out" }],
   decisionTreeClassifier: [labeled],
   decisionTreeRegressor: [labeled],
   gradientBoostingClassifier: [{ ...labeled, treeCount: 1 }],
   gradientBoostingRegressor: [{ ...labeled, treeCount: 1 }],
+  idf: [{ column: "x", output: "out" }],
   imputer: [{ features: ["x"] }],
   kMeans: [{ features: ["x"], clusterCount: 1 }],
   linearRegression: [labeled],
   logisticRegression: [{ ...labeled, ridge: 1 }],
+  minMaxScaler: [{ features: ["x"] }],
   naiveBayes: [{ ...labeled, distribution: "counts" }],
   oneHotEncoder: [named],
   pca: [{ features: ["x"], output: "out", componentCount: 1 }],
+  quantileDiscretizer: [{ column: "x", output: "out" }],
   randomForestClassifier: [{ ...labeled, treeCount: 1 }],
   randomForestRegressor: [{ ...labeled, treeCount: 1 }],
   standardScaler: [{ features: ["x"] }],
@@ -241,7 +247,8 @@ function mlCalls(): Calls {
       evaluateClassification: [frame, { label: "y", probability: "y" }],
       ...each("tokenizer stopWordsRemover nGrams hashingTf", () => [named]),
       trainTestSplit: [frame, {}],
-      vectorAssembler: [{ features: ["x"], output: "out" }],
+      ...each("vectorAssembler normalizer", () => [{ features: ["x"], output: "out" }]),
+      bucketizer: [{ ...named, splits: [0, 1, 2] }],
     }),
   };
 }
@@ -328,11 +335,11 @@ describe("an option that would lose data or change a result throws", () => {
       () => call(ml, "crossValidate", frame, { ...validation, prefer: "max" }),
     ],
     [
-      "linearRegression has no option regParam (use ridge",
+      "linearRegression has no option regParam (use penalty",
       () => call(ml, "linearRegression", { ...labeled, regParam: 1 }),
     ],
     [
-      "logisticRegression has no option regParam (use ridge",
+      "logisticRegression has no option regParam (use penalty",
       () => call(ml, "logisticRegression", { ...labeled, regParam: 1 }),
     ],
     ["als has no option regParam (use ridge)", () => call(ml, "als", { regParam: 1 })],

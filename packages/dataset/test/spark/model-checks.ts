@@ -15,6 +15,14 @@ export function modelChecks(spark: Spark): Record<string, () => Promise<void>> {
       ml.tokenizer({ column: "text", output: "w" }),
       ml.stopWordsRemover({ column: "w", output: "w" }),
     ),
+    assembled: ml.createPipeline(
+      ml.quantileDiscretizer({ column: "a", output: "bucket", bucketCount: 3, invalid: "null" }),
+      ml.oneHotEncoder({ column: "bucket", output: "v", unseen: "null" }),
+      ml.vectorAssembler({ features: ["v", "b"], output: "all" }),
+      ml.imputer({ features: ["all"] }),
+      ml.minMaxScaler({ features: ["all"], output: "scaled" }),
+    ),
+    bisected: ml.bisectingKMeans({ features: options.features, clusterCount: 5 }),
     boosting: ml.gradientBoostingClassifier({ ...options, treeCount: 2, depthMax: 2, leafRowsMin: 2 }),
     multinomial: ml.createPipeline(
       ml.imputer({ features: ["a"] }),

@@ -39,7 +39,10 @@ export async function fitByGradient(blocks: FeatureBlocks, settings: GradientSet
 }
 
 async function fitSparse(blocks: Blocks, names: readonly string[], settings: GradientSettings): Promise<LinearFit> {
-  const { loss, classes, penalty, rounds = 1000, tolerance = 1e-10 } = settings;
+  const { loss, classes, penalty, rounds = 1000 } = settings;
+  const hasLasso = (penalty.lassoShare ?? 0) > 0;
+  // A lasso leaves flat directions, along which the last digits take hundreds of rounds.
+  const { tolerance = hasLasso ? 1e-7 : 1e-10 } = settings;
   const featureCount = names.length - 1;
   const scoreCount = loss === "softmax" ? classes.length : 1;
   const { weights, means, squares } = mergeSpreads(await blocks.run("spreads", { featureCount, classes: undefined }));
@@ -81,7 +84,6 @@ async function fitSparse(blocks: Blocks, names: readonly string[], settings: Gra
   };
   const lossMin = penalty.ridge === 0 && loss !== "squares" ? separatedLoss * total : 0;
   const [start, problem] = [new Float64Array(last + scoreCount), { lossAt, rounds, tolerance, lossMin }];
-  const hasLasso = lassos.some((lasso) => lasso > 0);
   const lassoOf = (feature: number): number => (lassos[feature] ?? 0) * (scales[feature] ?? 0);
   const found = hasLasso
     ? await minimizeLasso(start, { ...problem, lassos: start.map((_, at) => lassoOf(Math.floor(at / scoreCount))) })

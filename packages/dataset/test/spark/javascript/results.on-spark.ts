@@ -17,7 +17,7 @@ import {
 } from "../../../src/index.ts";
 import { createGraph } from "../../../src/graph/index.ts";
 import { mapReduce } from "../../../src/mapreduce/index.ts";
-import { gradientBoostingRegressor, linearRegression } from "../../../src/ml/index.ts";
+import * as ml from "../../../src/ml/index.ts";
 import { connectSpark } from "../../../src/spark/index.ts";
 import { inAnyOrder, numbersOf, udfPrograms } from "./udf-programs.ts";
 
@@ -182,10 +182,36 @@ test("models are fitted on the cluster", () =>
     const points = context.sparkSql`select double(id % 10) x, double(id % 7) z, double(id % 10 * 3 + id % 7) y from range(700)`;
     const columns = { features: ["x", "z"], label: "y" } as const;
     const models = [
-      await linearRegression(columns).fit(points as never),
-      await gradientBoostingRegressor({ ...columns, treeCount: 2, depthMax: 2 }).fit(points as never),
+      await ml.linearRegression(columns).fit(points as never),
+      await ml.gradientBoostingRegressor({ ...columns, treeCount: 2, depthMax: 2 }).fit(points as never),
     ];
-    return models.map((model) => Number(model.predict({ x: 3, z: 4 })).toFixed(6));
+    return models.map((model) => model.predict({ x: 3, z: 4 }).prediction.toFixed(6));
+  }));
+
+test("a pipeline of vector stages is fitted and applied on the cluster", () =>
+  expectSame(async (context) => {
+    const rows = context.sparkSql`select id, double(id % 10) x, id % 10 + id % 3 > 5 y, array('a' || id % 3, 'a' || id % 4) words from range(60)`;
+    const penalized = { label: "y", penalty: 0.05, lassoShare: 0.5 } as const;
+    const pipeline = ml.createPipeline(
+      ml.countVectorizer({ column: "words", output: "counts", rowsMin: 0.3 }),
+      ml.idf({ column: "counts", output: "weights", isSparse: true }),
+      ml.normalizer({ features: ["weights"], output: "unit" }),
+      ml.quantileDiscretizer({ column: "x", output: "bucket", bucketCount: 4 }),
+      ml.vectorAssembler({ features: ["unit", "bucket"], output: "all" }),
+      ml.minMaxScaler({ features: ["all"] }),
+      ml.logisticRegression({ features: ["all"], ...penalized }),
+      ml.linearRegression({ features: ["all", "probability"], ...penalized }),
+      ml.bisectingKMeans({ features: ["bucket"], clusterCount: 3 }),
+    );
+    const model = await pipeline.fit(rows);
+    const found = await model.transform(rows).orderBy("id").select("prediction").collect();
+    return [...found.map(({ prediction }) => prediction), ...model.stages[8].costs].map((one) => one.toFixed(6));
+  }));
+
+test("a breadth-first search runs on the cluster", () =>
+  expectSame(async (context) => {
+    const edges = context.parallelize([1, 2, 3].map((source) => ({ source, target: source + 1, value: source })));
+    return await createGraph({ edges }).bfs({ from: [1], to: (id) => id > 2 });
   }));
 
 test("values of several blobs arrive whole, and their upload is reported", async () => {
