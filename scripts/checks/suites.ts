@@ -72,6 +72,7 @@ export const suites: readonly Suite[] = [
     nightly: "",
   },
   {
+    kind: "interop",
     name: "scikit-learn",
     about: "the same models here and in scikit-learn, on its bundled data sets",
     program: "packages/dataset/test/ml/scikit-learn/main.ts",

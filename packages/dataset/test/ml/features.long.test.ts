@@ -36,7 +36,7 @@ test("the assembler finds the forms of its columns in files, and keeps the numbe
   expect(readdirSync(target).filter((name) => name.endsWith(".parquet"))).toHaveLength(3);
   const wrong = ml
     .tokenizer({ column: "out", output: "words" })
-    .transform(assembler.transform(tutti.read.parquet(source)) as DataFrame);
+    .transform(assembler.transform(tutti.read.parquet(source)));
   await expect(wrong.schema()).rejects.toThrow('tokenizer: column "out" must have strings');
 });
 

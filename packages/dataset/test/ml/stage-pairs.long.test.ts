@@ -82,7 +82,7 @@ const entries: readonly Entry[] = [
 ];
 
 const stageOf = ({ name, options }: Entry, column: string, output: string): ml.Stage =>
-  (ml[name] as (options: object) => ml.Stage)(options(column, output));
+  (Reflect.get(ml, name) as (options: object) => ml.Stage)(options(column, output));
 const rounded = (value: unknown): string =>
   JSON.stringify(value, (_, one: unknown) => (typeof one === "number" ? Math.round(one * 1e8) : one));
 const pipelineOf = (...stages: ml.Stage[]) =>

@@ -42,7 +42,7 @@ async function fitSparse(blocks: Blocks, names: readonly string[], settings: Gra
   const { loss, classes, penalty, rounds = 1000 } = settings;
   const hasLasso = (penalty.lassoShare ?? 0) > 0;
   // A lasso leaves flat directions, along which the last digits take hundreds of rounds.
-  const { tolerance = hasLasso ? 1e-7 : 1e-10 } = settings;
+  const { tolerance = hasLasso ? 1e-8 : 1e-10 } = settings;
   const featureCount = names.length - 1;
   const scoreCount = loss === "softmax" ? classes.length : 1;
   const { weights, means, squares } = mergeSpreads(await blocks.run("spreads", { featureCount, classes: undefined }));

@@ -45,7 +45,7 @@ export interface LogisticRegressionOptions<F extends string, L extends string, M
   readonly isMultinomial?: M;
   /** Maximum number of rounds of L-BFGS. Default: 1000. Spark: `maxIter`. scikit-learn: `max_iter`. */
   readonly rounds?: number;
-  /** L-BFGS stops when the scaled gradient is this small. Default: 1e-10, and 1e-7 with a lasso. Spark and scikit-learn: `tol`, on other scales. */
+  /** L-BFGS stops when the scaled gradient is this small. Default: 1e-10, and 1e-8 with a lasso. Spark and scikit-learn: `tol`, on other scales. */
   readonly tolerance?: number;
 }
 

@@ -48,7 +48,9 @@ function countCase(args: string, options: object): MllibCase {
   const ours = async (frame: DataFrame): Promise<unknown> => {
     const model = await ml.countVectorizer({ column: "words", output: "out", ...options }).fit(frame);
     const entries = model.words.toSorted().map((word) => model.words.indexOf(word));
-    return (await model.transform(frame).collect()).map(({ out }) => entries.map((entry) => out[entry]));
+    return (await model.transform(frame).collect()).map(({ out }) =>
+      entries.map((entry) => (out as readonly number[])[entry]),
+    );
   };
   return { code: `counts(${args})`, rows: rows.slice(0, 12), ours, tolerance: 0 };
 }
