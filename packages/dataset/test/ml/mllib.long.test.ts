@@ -1,7 +1,7 @@
 import { afterAll, test } from "vitest";
-import { createContext } from "../../../src/index.ts";
-import answers from "./answers.json" with { type: "json" };
-import { checkCase, mllibCases } from "./cases.ts";
+import { createContext } from "../../src/index.ts";
+import answers from "./mllib/answers.json" with { type: "json" };
+import { checkCase, mllibCases } from "./mllib/cases.ts";
 
 const tutti = createContext();
 afterAll(() => tutti.close());
