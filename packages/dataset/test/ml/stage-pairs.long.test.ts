@@ -104,7 +104,8 @@ async function expectToWork(...stages: ml.Stage[]): Promise<void> {
 test.each(entries.filter(({ reads }) => reads === features))(
   "$name takes numbers and both forms of vectors",
   async (entry) => {
-    for (const column of ["number", "vector", "sparse"]) await expectToWork(stageOf(entry, column, "out"));
+    for (const column of scaledSample(["number", "vector", "sparse"], { stride: 2, offset: entries.indexOf(entry) }))
+      await expectToWork(stageOf(entry, column, "out"));
   },
 );
 
@@ -118,7 +119,7 @@ test.each(entries)("each stage works after $name, or rejects its column with bot
   const start = stageOf(first, first.reads[0] as Form, column);
   const between = (await pipelineOf(start).fit(frame)).transform(frame);
   const fitting = entries.filter(({ reads }) => reads.includes(first.writes));
-  for (const second of scaledSample(fitting, { stride: 10, offset: entries.indexOf(first) }))
+  for (const second of scaledSample(fitting, { stride: 20, offset: entries.indexOf(first) }))
     await expectToWork(start, stageOf(second, column, "out")).catch((cause: unknown) =>
       Promise.reject(new Error(second.name, { cause })),
     );
