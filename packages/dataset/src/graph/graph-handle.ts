@@ -1,9 +1,10 @@
+import { routeWarnings } from "../base/context-warnings.ts";
 import { keepingCallSite } from "../base/job-label.ts";
 import { checkCount, checkFunction } from "../base/check-argument.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import { warnUnconverged } from "../base/convergence.ts";
 import { shorten } from "../base/shorten.ts";
-import type { GraphInput } from "./graph-rows.ts";
+import type { GraphInput, GraphReader } from "./graph-rows.ts";
 import type { Convergence, LabelPropagationOptions, MessageFunctions, PregelOptions, VertexResult } from "./graph.ts";
 import { describeParts, readKept, type GraphParts } from "./graph-parts.ts";
 import type { LabelState } from "./kernels/label-propagation.ts";
@@ -47,11 +48,15 @@ type ReadState<S> = (
 
 /** Implements {@link Graph}. The types are in the interface. */
 export class GraphHandle {
-  readonly #readInput: () => Promise<GraphInput>;
+  static {
+    routeWarnings(this.prototype, (graph) => graph.#input.warnings);
+  }
+
+  readonly #input: GraphReader;
   #parts: Promise<GraphParts & Pick<GraphInput, "hasBigIds">> | undefined;
 
-  constructor(readInput: () => Promise<GraphInput>) {
-    this.#readInput = readInput;
+  constructor(input: GraphReader) {
+    this.#input = input;
   }
 
   async vertexCount(given?: GraphRunOptions): Promise<number> {
@@ -200,7 +205,7 @@ export class GraphHandle {
 
   async #open({ signal }: GraphRunOptions): Promise<GraphParts & Pick<GraphInput, "hasBigIds">> {
     this.#parts ??= keepingCallSite(async () => {
-      const { edges, vertices, hasBigIds } = await this.#readInput();
+      const { edges, vertices, hasBigIds } = await this.#input.read();
       return { ...(await describeParts(edges, vertices)), hasBigIds };
     });
     const parts = await this.#parts;

@@ -1,4 +1,5 @@
 import { warnOnce } from "@tutti/stdx";
+import type { ContextWarnings } from "../base/context-warnings.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import { shorten } from "../base/shorten.ts";
 import type { DataFrame } from "../frame/data-frame.ts";
@@ -17,11 +18,17 @@ export interface GraphInput {
   readonly hasBigIds: boolean;
 }
 
-/** Checks the edges and the vertices. Returns the function that reads the types of their ids. */
-export function graphInputOf(edgeRows: unknown, vertexRows: unknown): () => Promise<GraphInput> {
+export interface GraphReader {
+  /** Reads the types of the ids. */
+  readonly read: () => Promise<GraphInput>;
+  readonly warnings: ContextWarnings;
+}
+
+/** Checks the edges and the vertices. */
+export function graphInputOf(edgeRows: unknown, vertexRows: unknown): GraphReader {
   const edges = rowsOf(edgeRows, "edges") as Rdd<EdgeRow>;
   const vertices = vertexRows === undefined ? undefined : (rowsOf(vertexRows, "vertices") as Rdd<VertexRow>);
-  return async () => {
+  const read = async (): Promise<GraphInput> => {
     const fields = [...(await fieldsOf(edgeRows, ["source", "target"])), ...(await fieldsOf(vertexRows, ["id"]))];
     warnOfMixedIds(fields);
     const types = fields.map(({ type }) => type);
@@ -34,6 +41,7 @@ export function graphInputOf(edgeRows: unknown, vertexRows: unknown): () => Prom
       hasBigIds,
     };
   };
+  return { read, warnings: RddHandle.partsOf(edges as unknown as RddHandle).host.warnings };
 }
 
 /** A CSV file gets such columns if only one of them has an id with a letter. It is no error, because a bipartite graph may have them. */

@@ -1,5 +1,6 @@
 import { checkFraction } from "../base/check-argument.ts";
 import { DatasetError } from "../base/dataset-error.ts";
+import { sessionOf } from "../frame/data-frame-handle.ts";
 import type { DataFrame } from "../frame/data-frame.ts";
 import { planOf } from "../frame/frame-plan.ts";
 import { shorten } from "../base/shorten.ts";
@@ -56,7 +57,7 @@ export function createTransformer<T>(operation: string, makeSteps: () => readonl
   const functions: StageFunctions = {
     transform(frame) {
       planOf("transform", frame);
-      return applySteps(frame as DataFrame, steps());
+      return sessionOf(frame).host.warnings.around(() => applySteps(frame as DataFrame, steps()));
     },
     predict: (row) =>
       (predictor ??= createPredictor(

@@ -4,8 +4,10 @@ import { collectWarnings } from "@tutti/testkit";
 import { openTopics } from "@tutti/topics";
 import { describe, expect, test } from "vitest";
 import { createContext, struct, t, type Context, type WarningCode } from "../../src/index.ts";
+import { createGraph } from "../../src/graph/index.ts";
 import { writeKafka } from "../../src/kafka/index.ts";
 import { mapReduce } from "../../src/mapreduce/index.ts";
+import { kMeans } from "../../src/ml/index.ts";
 import { stream } from "../../src/streaming/index.ts";
 import { openWarehouse } from "../warehouse/open-warehouse.ts";
 
@@ -41,6 +43,17 @@ const causes: [string, WarningCode, (tutti: Context, directory: string) => (outp
       await topics.openTopic("out");
       await writeKafka(tutti.createDataFrame([{ value: { a: NaN } }]), { servers: topics, topic: "out" });
     },
+  ],
+  [
+    "a fit",
+    "TUTTI_NOT_CONVERGED",
+    (tutti) => () => kMeans({ features: ["id"], k: 3, rounds: 1, seed: 1 }).fit(tutti.rangeFrame(100)),
+  ],
+  [
+    "a graph",
+    "TUTTI_NOT_CONVERGED",
+    (tutti) => () =>
+      createGraph({ edges: tutti.parallelize([{ source: 1, target: 2 }]) }).labelPropagation({ rounds: 1 }),
   ],
   ["a cache", "TUTTI_DROPPED_DATA", (...parts) => written(malformed(...parts).cache())],
   [

@@ -76,7 +76,9 @@ export async function withBlocks<R>(
   const { host } = sessionOf(frame);
   const tasks = { partCount: host.slotCount(), isRemote: host.isRemote() };
   try {
-    return await use({ ...(kept ?? read), names, list, isSparse, isWeighted: weight !== undefined, ...tasks });
+    return await host.warnings.around(() =>
+      use({ ...(kept ?? read), names, list, isSparse, isWeighted: weight !== undefined, ...tasks }),
+    );
   } finally {
     kept?.release();
   }

@@ -2,6 +2,7 @@ import { checkCount, checkFraction, checkSeed } from "../../base/check-argument.
 import { DatasetError } from "../../base/dataset-error.ts";
 import { shorten } from "../../base/shorten.ts";
 import type { OptionChecker } from "../../base/option-checker.ts";
+import { sessionOf } from "../../frame/data-frame-handle.ts";
 import { checkModelData, convergenceOf, numbersOf, someNumbersOf } from "../create-model.ts";
 import { warnUnconverged } from "../../base/convergence.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
@@ -78,7 +79,8 @@ export function als<const U extends string, const I extends string, const R exte
         const found = await findFactors(blocks, { ...counts, rank, rounds, ridge, alpha, seed });
         const [before = Infinity, last = 0] = [found.costs.at(-2), found.costs.at(-1)];
         const hasConverged = before - last <= settledShare * last;
-        if (!hasConverged) warnUnconverged("als", rounds, "raise rounds or ridge");
+        if (!hasConverged)
+          sessionOf(frame).host.warnings.around(() => warnUnconverged("als", rounds, "raise rounds or ridge"));
         return modelOf({ users, items, ...found, hasConverged });
       });
     },
