@@ -47,7 +47,7 @@ const causes: [string, WarningCode, (tutti: Context, directory: string) => (outp
   [
     "a fit",
     "TUTTI_NOT_CONVERGED",
-    (tutti) => () => kMeans({ features: ["id"], k: 3, rounds: 1, seed: 1 }).fit(tutti.rangeFrame(100)),
+    (tutti) => () => kMeans({ features: ["id"], clusterCount: 3, rounds: 1, seed: 1 }).fit(tutti.rangeFrame(100)),
   ],
   [
     "a graph",
