@@ -73,6 +73,11 @@ export async function checkConflicts(transaction: Transaction, latest: Snapshot)
     removed,
     replaces,
   } = transaction;
+  if (transaction.restored !== undefined) {
+    // Even a compaction conflicts, because its files lack the columns that the restore brings back.
+    if (latest.version !== base?.version) throw conflict(root, "have changed the table that it restores");
+    return metadata;
+  }
   const someAfter = async (version: number, test: (action: Action) => boolean): Promise<boolean> => {
     for (let next = version + 1; next <= latest.version; next += 1)
       if ((await commitOf(latest, next, { root, signal: job.signal }))?.some(test) ?? true) return true;

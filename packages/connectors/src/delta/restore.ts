@@ -90,5 +90,5 @@ function restoredMetadata(earlier: Metadata, present: Metadata): Metadata {
     ...Object.entries(earlier.configuration ?? {}).filter(([key]) => !lasting.test(key)),
     ...Object.entries(present.configuration ?? {}).filter(([key]) => lasting.test(key)),
   ];
-  return { ...earlier, configuration: Object.fromEntries(entries) };
+  return { ...earlier, id: present.id, configuration: Object.fromEntries(entries) };
 }

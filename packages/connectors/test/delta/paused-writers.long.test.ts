@@ -65,3 +65,28 @@ test("a write reports no success if its version was used and cleaned up during a
   await expect(append("paused", table)).rejects.toThrow("longer than delta.logRetentionDuration");
   expect(await tutti.read.from(table).orderBy("id").collect()).toEqual([{ id: "a" }, { id: "b" }]);
 });
+
+test("a restore brings back the values of a dropped column despite a compaction during a pause, and the comment", async () => {
+  const table = deltaTable(path.join(folder, "restored"));
+  for (const id of "ab")
+    await tutti
+      .createDataFrame([{ id, note: id }])
+      .write.mode("append")
+      .to(table);
+  const commitAt = (version: number) =>
+    path.join(table.name, "_delta_log", `${String(version).padStart(20, "0")}.json`);
+  // Another writer drops the column without rewriting the files.
+  const { metaData } = JSON.parse(/^\{"metaData".*/m.exec(readFileSync(commitAt(0), "utf8"))?.[0] ?? "") as {
+    metaData: object;
+  };
+  const schemaString = '{"type":"struct","fields":[{"name":"id","type":"string","nullable":true,"metadata":{}}]}';
+  await storage.create(commitAt(2), JSON.stringify({ metaData: { ...metaData, schemaString, description: "narrow" } }));
+  const pause = vi.spyOn(storage, "create").mockImplementationOnce(async (...call) => {
+    pause.mockRestore();
+    await table.optimize(tutti);
+    return await storage.create(...call);
+  });
+  await table.restore(tutti, { version: 1 });
+  expect(await tutti.read.from(table).orderBy("id").collect()).toMatchObject([{ note: "a" }, { note: "b" }]);
+  expect(await table.detail()).toMatchObject({ description: null });
+});
