@@ -1,10 +1,23 @@
 // Computes the queries of `WITH RECURSIVE` level by level, as Spark does. Each level is a kept result, so no engine needs recursion.
 import { DatasetError } from "../../base/dataset-error.ts";
+import { callWith } from "../../plan/analyze/resolve-call.ts";
+import { volatilityOf } from "../../plan/functions/registry.ts";
+import { constant } from "../../plan/functions/term.ts";
 import { isEscaping } from "../../plan/physical/correlation.ts";
 import { fixTime } from "../../plan/physical/fix-time.ts";
-import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
+import { isRandom } from "../../plan/physical/other-rows.ts";
+import type { Resolved, ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { optimize } from "../../plan/rules/optimize.ts";
-import { foldPlan, inputsOf, mapPlan, subqueriesOf, walkPlan, type SetOperation } from "../../plan/walk-plan.ts";
+import { mapChildren, mapExpression } from "../../plan/walk-expression.ts";
+import {
+  expressionsOf,
+  foldPlan,
+  inputsOf,
+  mapPlan,
+  subqueriesOf,
+  walkPlan,
+  type SetOperation,
+} from "../../plan/walk-plan.ts";
 import { limitOf, type LimitKey, type Settings } from "../sql/session/settings.ts";
 
 type KeptPlan = Extract<ResolvedPlan, { kind: "kept" }>;
@@ -38,7 +51,8 @@ function recursionsOf(plan: ResolvedPlan): ReadonlyMap<KeptPlan, number> {
 }
 
 /** Replaces the recursive queries of a plan by their computed levels. */
-export async function computeRecursions(plan: ResolvedPlan, store: LevelStore): Promise<ResolvedPlan> {
+export async function computeRecursions(given: ResolvedPlan, store: LevelStore): Promise<ResolvedPlan> {
+  const plan = fixTime(given, BigInt(Date.now()) * 1000n);
   const results = new Map<ResolvedPlan, ResolvedPlan>();
   for (const [node, neededCount] of recursionsOf(plan))
     results.set(node, await computeLevels(node, neededCount, store));
@@ -46,7 +60,7 @@ export async function computeRecursions(plan: ResolvedPlan, store: LevelStore): 
 }
 
 async function computeLevels(plan: KeptPlan, neededCount: number, store: LevelStore): Promise<ResolvedPlan> {
-  const { left: anchor, right } = fixTime(plan.input, BigInt(Date.now()) * 1000n) as SetOperation;
+  const { left: anchor, right } = plan.input as SetOperation;
   const step = withInvariantsKept(optimize(right), store);
   const keep = (rows: ResolvedPlan): KeptPlan => ({ ...store.keep(rows), schema: plan.schema });
   const check = (count: number, key: LimitKey, limit: number = limitOf(store.settings, key)): void => {
@@ -72,14 +86,25 @@ async function computeLevels(plan: KeptPlan, neededCount: number, store: LevelSt
       await store.release(levels.splice(0));
     }
     levels.push(level);
-    rows = foldPlan<ResolvedPlan>(step, (node, madeOf) => (node.kind === "input" ? level : mapPlan(node, madeOf)));
+    rows = foldPlan<ResolvedPlan>(step, (node, madeOf) =>
+      node.kind === "input" ? level : mapPlan(node, madeOf, (one) => reseeded(one, depth)),
+    );
   }
 }
 
-/** Keeps the parts of a step that do not depend on the previous level, so that all levels share one read of each table. */
+/** Gives each level its own seeds, because `rand(1)` would repeat the numbers of the previous level. */
+function reseeded(expression: Resolved, depth: number): Resolved {
+  return mapExpression(expression, (one) =>
+    volatilityOf(one) === "seeded"
+      ? mapChildren(one, (seed) => callWith("bitwise_xor", [seed, constant(BigInt(depth) << 32n)]))
+      : one,
+  );
+}
+
+/** Keeps the parts of a step that do not depend on the previous level or on chance, so that all levels share one read of each table. */
 function withInvariantsKept(step: ResolvedPlan, store: LevelStore): ResolvedPlan {
   let varies = isEscaping(step);
-  walkPlan(step, (node) => (varies ||= node.kind === "input"));
+  walkPlan(step, (node) => (varies ||= node.kind === "input" || expressionsOf(node).some(isRandom)));
   return varies ? mapPlan(step, (part) => withInvariantsKept(part, store)) : store.keep(step);
 }
 

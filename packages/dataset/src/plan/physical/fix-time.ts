@@ -3,12 +3,17 @@ import { volatilityOf } from "../functions/registry.ts";
 import { constant } from "../functions/term.ts";
 import type { Resolved, ResolvedPlan } from "../resolved-plan.ts";
 import { mapExpression } from "../walk-expression.ts";
-import { mapPlan } from "../walk-plan.ts";
+import { foldPlan, mapPlan } from "../walk-plan.ts";
 
 /** Replaces functions of the current time by one fixed time, because tasks start at different times. */
 export function fixTime(plan: ResolvedPlan, epochMicros: bigint): ResolvedPlan {
   const now = constant({ tag: "timestamp", micros: String(epochMicros) });
   const fix = (expression: Resolved): Resolved =>
     mapExpression(expression, (one) => (volatilityOf(one) === "clock" ? castTo(now, one.type) : one));
-  return mapPlan(plan, (input) => fixTime(input, epochMicros), fix);
+  return foldPlan<ResolvedPlan>(plan, (node, madeOf) =>
+    // A recursion is a part of its query, unlike a cached result.
+    node.kind === "kept" && node.recursion !== undefined
+      ? { ...node, input: fixTime(node.input, epochMicros) }
+      : mapPlan(node, madeOf, fix),
+  );
 }

@@ -35,6 +35,13 @@ test("each action computes a recursion from the present rows of its tables, and 
   await expect.poll(() => own.metrics(), { timeout: 30_000 }).toContain("tutti_cached_frames 0");
 });
 
+test("a recursion has the time of its query, and new random values at each level", async () => {
+  const query = `with recursive r(n, t, x, y) as (select 1, now(), rand(1), uuid()
+    union all select n + 1, now(), rand(1), u from r, (select uuid() u) where n < 3)
+    select count_if(t = now()), count(distinct x), count(distinct y) from r`;
+  expect(await linesOf(query)).toBe("3 3 3");
+});
+
 test("FILTER guards the arguments of distinct aggregates, windows and JavaScript functions", async () => {
   tutti.udf.register(
     "inverse",
