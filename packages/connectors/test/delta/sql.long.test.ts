@@ -61,6 +61,21 @@ test("WITH can precede MERGE, UPDATE and DELETE, but is no target", async () => 
   await expect(run("with items as (select 1) delete from items")).rejects.toThrow("is a query of WITH");
 });
 
+test("a query of WITH sees no columns of the table that the statement changes", async () => {
+  await run("create table users using delta as values (1), (2) v(uid)");
+  const deletion = "with old as (select uid from range(1)) delete from users where uid in (table old)";
+  await expect(run(deletion)).rejects.toMatchObject({ code: "unknown-column" });
+  expect(await run(`declare uid = 2; ${deletion}; table users`)).toEqual(["1"]);
+});
+
+test("the full name of a target does not mean a table of the same name in a subquery", async () => {
+  const deletion = "delete from prod.default.ids where exists (select 1 from ids where n = prod.default.ids.n)";
+  expect(
+    await run(`create table prod.default.ids using delta as values (1), (2), (3) v(n); create table ids as select 1 n;
+      ${deletion}; with ids as (select 2 n) ${deletion}; table prod.default.ids`),
+  ).toEqual(["3"]);
+});
+
 test("RESTORE brings back rows, columns and properties, and the history lists it", async () => {
   await run(`create table lake.default.t using delta tblproperties (tier = 'old') as select 1 id;
     create or replace table lake.default.t using delta partitioned by (b) tblproperties (tier = 'new') as select 2 a, 3 b`);

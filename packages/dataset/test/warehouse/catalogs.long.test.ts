@@ -40,6 +40,17 @@ test("short names belong to the current catalog, and those in a view or a functi
   await expect(run("use spark_catalog; table shop.old")).rejects.toMatchObject({ code: "unknown-table" });
 });
 
+test("a qualified column belongs to the nearest table of that database, and a wrong database warns", async () => {
+  const { run } = openWarehouse();
+  const query = "select n from raw.shop.sales where exists (select 1 from sales where raw.shop.sales.n = 2)";
+  expect(await run(`${twoCatalogs} use raw.shop; ${query}`)).toEqual(["1", "2"]);
+  expect(await run(`create view both as ${query}; use clean.shop; table raw.shop.both`)).toEqual(["1", "2"]);
+  expect(await run(`use raw.shop; create temp view sales as select 2 n; ${query}`)).toEqual(["2"]);
+  const { result, warnings } = await collectWarnings(() => run("select other.sales.n from clean.shop.sales"));
+  expect(result).toEqual(["2"]);
+  expect(warnings.join()).toContain("no table other.sales");
+});
+
 test("the name of a catalog cannot be a path", async () => {
   const { run } = openWarehouse();
   for (const text of [

@@ -153,7 +153,6 @@ export function addInput(parser: Parser, input: QueryInput): Relation {
     at: input.at,
     isHeaderless,
     ...(name !== undefined && { name }),
-    ...(input.kind === "table" && { qualifier: input.name.slice(0, -1) }),
   };
 }
 

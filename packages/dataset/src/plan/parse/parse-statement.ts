@@ -85,7 +85,7 @@ const foreignWords = ["execute", "begin", "call", "add", "list", "grant", "revok
 /** Reads the `WITH` at the start of a statement, if it has one. */
 function parseLeadingTables(parser: Parser): void {
   if (!parser.take("with")) return;
-  parser.leadingTables = parseCommonTables(parser);
+  parser.leadingTables = parseCommonTables(parser).map((table) => ({ ...table, isLeading: true }));
   const words = ["(", "select", "values", "table", "from", "insert", "merge", "update", "delete"];
   if (!words.some((word) => parser.sees(word))) throw parser.expected("SELECT");
 }

@@ -21,6 +21,8 @@ export interface CommonTable {
   readonly id: number;
   readonly alias: TableAlias;
   readonly query: Query;
+  /** True if its `WITH` starts the statement, so that it sees no columns of a table that the statement changes. */
+  readonly isLeading?: true;
   /** Set if the query reads itself. `levelsMax` is its `MAX RECURSION LEVEL`. */
   readonly recursion?: { readonly levelsMax: number | undefined };
 }
@@ -68,8 +70,6 @@ export type Relation = { readonly at: number } &
         readonly kind: "input";
         readonly index: number;
         readonly name?: string;
-        /** The catalog and the database, as far as the text names them. */
-        readonly qualifier?: readonly string[];
         /** True for CSV without a header, whose columns Spark names `_c0`, `_c1` … */
         readonly isHeaderless?: boolean;
         /** True for the frame of `filter` or `selectExpr`, whose aliases the text can use. */

@@ -59,10 +59,11 @@ function bindQuery(query: Query, binder: Binder): ResolvedPlan {
       return located(binder, query.at, () => bindSelect(query, binder));
     case "with":
       for (const table of query.definitions) {
-        const { id, alias, recursion } = table;
+        const { id, alias, recursion, isLeading } = table;
+        const own = isLeading ? { ...binder, outer: undefined } : binder;
         const plan = recursion
-          ? located(binder, alias.at, () => bindRecursion(table, binder))
-          : bindQuery(table.query, binder);
+          ? located(binder, alias.at, () => bindRecursion(table, own))
+          : bindQuery(table.query, own);
         const relation = located(binder, alias.at, () => withAlias(relationOf(checkSize(plan, binder)), alias));
         binder.commonTables.set(id, { ...relation, depth: depthOf(binder), useCount: 0 });
       }

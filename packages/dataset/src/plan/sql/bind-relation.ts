@@ -33,7 +33,7 @@ export function bindRelation(relation: Relation, binder: Binder): BoundRelation 
         const { plan, columns } = relationOf(
           binder.inputs[relation.index] as ResolvedPlan,
           relation.name,
-          relation.qualifier,
+          binder.names?.qualifiers?.[relation.index],
         );
         if (relation.showsAliases === true) return { plan, columns: [...columns, ...aliasedColumns(plan.schema)] };
         if (relation.isHeaderless !== true) return { plan, columns };
@@ -73,7 +73,7 @@ export function bindRelation(relation: Relation, binder: Binder): BoundRelation 
 
 export function aliasedColumns(schema: Schema): readonly ScopeColumn[] {
   return schema.flatMap(({ origin }, index) =>
-    origin === undefined ? [] : [{ name: origin.name, table: origin.alias, index, isHidden: true }],
+    origin === undefined ? [] : [{ name: origin.name, table: origin.alias, qualifier: [], index, isHidden: true }],
   );
 }
 

@@ -1,3 +1,4 @@
+import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { NamedValue } from "../analyze/analyze-expression.ts";
 import { callWith, resolveTerm } from "../analyze/resolve-call.ts";
@@ -14,7 +15,7 @@ export interface ScopeColumn {
   readonly name: string;
   /** Alias or name of its relation. */
   readonly table?: string | undefined;
-  /** The catalog and the database of its relation, as far as the text names them. */
+  /** The catalog and the database of its relation, as far as they are known. undefined: it has none, like an alias. */
   readonly qualifier?: readonly string[] | undefined;
   /** Position in the plan. */
   readonly index: number;
@@ -72,15 +73,21 @@ export function isSameName(a: string | undefined, b: string | undefined): boolea
   return a !== undefined && b !== undefined && a.length === b.length && a.toLowerCase() === b.toLowerCase();
 }
 
-/** Returns the number of parts in which a name such as `shop.sales` agrees with the relation of a column. 0: a part differs. */
-function agreementOf({ table, qualifier = [] }: ScopeColumn, relation: readonly string[]): number {
-  const own = [...qualifier, table].slice(-relation.length);
-  return own.every((part, index) => isSameName(part, relation.at(index - own.length))) ? own.length : 0;
+/** The agreement of a relation that has the right name, but another database or catalog. */
+const otherDatabase = 1;
+
+/** Rates how well a name such as `shop.sales` agrees with the relation of a column. Each equal part adds to it. 0: the last part differs. */
+function agreementOf({ table, qualifier }: ScopeColumn, relation: readonly string[]): number {
+  if (!isSameName(table, relation.at(-1))) return 0;
+  if (relation.length === 1) return otherDatabase + 1;
+  const own = [...(qualifier ?? [undefined]), table].slice(-relation.length);
+  const isSame = own.every((part, index) => isSameName(part, relation.at(index - own.length)));
+  return otherDatabase + (isSame ? own.length : 0);
 }
 
 /** Returns the columns whose relations agree best with a name. */
 function columnsOfRelation(columns: readonly ScopeColumn[], relation: readonly string[]): readonly ScopeColumn[] {
-  const best = columns.reduce((most, column) => Math.max(most, agreementOf(column, relation)), 1);
+  const best = columns.reduce((most, column) => Math.max(most, agreementOf(column, relation)), otherDatabase);
   return columns.filter((column) => agreementOf(column, relation) === best);
 }
 
@@ -89,12 +96,11 @@ export function matchColumn(
   columns: readonly ScopeColumn[],
   path: readonly string[],
 ): { readonly column: ScopeColumn; readonly fieldsFrom: number } | undefined {
-  const candidatesAt = (position: number): readonly ScopeColumn[] => {
-    const named = columns.filter(({ name }) => isSameName(name, path[position]));
-    return position === 0
-      ? named.filter(({ isHidden }) => isHidden !== true)
-      : columnsOfRelation(named, path.slice(0, position));
-  };
+  const candidatesAt = (position: number): readonly ScopeColumn[] =>
+    (position === 0
+      ? columns.filter(({ isHidden }) => isHidden !== true)
+      : columnsOfRelation(columns, path.slice(0, position))
+    ).filter(({ name }) => isSameName(name, path[position]));
   // The name of the column follows that of its table, or comes first, or also follows a database and a catalog.
   const position = path.length === 1 ? 0 : ([1, ...path.keys()].find((one) => candidatesAt(one).length > 0) ?? 0);
   const found = candidatesAt(position);
@@ -123,6 +129,11 @@ export function findColumn(
   const relation = path.slice(0, found.fieldsFrom - 1);
   for (let { outer } = binder; outer !== undefined && relation.length > 1; outer = outer.binder.outer)
     if (outer.columns.some((one) => agreementOf(one, relation) > agreementOf(found.column, relation))) return undefined;
+  if (agreementOf(found.column, relation) === otherDatabase)
+    warnOnce(
+      "TUTTI_LIKELY_MISTAKE",
+      `the query has no table ${relation.join(".")}, so ${path.join(".")} reads ${qualifiedName(found.column)}; correct its database`,
+    );
   const column = { ...columnAt(schema, found.column.index), level } as Resolved;
   return path.slice(found.fieldsFrom).reduce(readField, column);
 }
@@ -156,7 +167,7 @@ export function expandStar(scope: ColumnScope, star: Star, level: number = 0): r
   const columns =
     path.length === 0
       ? scope.columns.filter(({ isHidden }) => isHidden !== true)
-      : columnsOfRelation(isStruct ? [] : scope.columns, path);
+      : columnsOfRelation(isStruct ? [] : scope.columns, path).filter((one) => agreementOf(one, path) > otherDatabase);
   if (columns.length > 0) {
     const excepted = except.map((one) => {
       const found = matchColumn(

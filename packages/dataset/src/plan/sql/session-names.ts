@@ -6,6 +6,8 @@ import type { Resolved } from "../resolved-plan.ts";
 export interface SessionNames {
   readonly variables: ReadonlyMap<string, Resolved>;
   readonly routines: ReadonlyMap<string, Routine>;
+  /** The catalog and the database of each input, as far as the text names or needs them. undefined: it has none. */
+  readonly qualifiers?: readonly (readonly string[] | undefined)[];
 }
 
 /** A function of the session or the catalog. */

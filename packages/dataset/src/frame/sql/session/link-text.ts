@@ -3,7 +3,7 @@ import type { QueryScope } from "../../../base/query-scope.ts";
 import { checkDistinct } from "../../../plan/column-names.ts";
 import { functionOf } from "../../../plan/functions/registry.ts";
 import { findInPlan } from "../../../plan/leaves.ts";
-import type { FunctionDefinition } from "../../../plan/parse/commands/command-tree.ts";
+import type { FunctionDefinition, Name } from "../../../plan/parse/commands/command-tree.ts";
 import type { Parser } from "../../../plan/parse/parser.ts";
 import type { SqlToken } from "../../../plan/parse/sql-tokens.ts";
 import { selectAll, selectValues, type Call, type Query, type QueryInput } from "../../../plan/parse/syntax-tree.ts";
@@ -15,7 +15,7 @@ import type { Routine, SessionNames, SqlRoutine } from "../../../plan/sql/sessio
 import { deferredNode, loaded, whenLoaded, type Eventual } from "../../session/deferred-plan.ts";
 import type { FrameSession } from "../../session/frame-session.ts";
 import { planOfInput } from "../spark-sql-inputs.ts";
-import { sharingViews } from "../spark-sql-view.ts";
+import { sharingViews, viewNamed } from "../spark-sql-view.ts";
 import type { FunctionText, NameScope } from "./sql-session.ts";
 
 /** The names that the parser has found in a text. */
@@ -61,9 +61,12 @@ export function linkText(
 ): Eventual<LinkedText> {
   const called = [...text.calls.keys()];
   const functions = called.map((name) => linkFunction(session, name, scope));
-  const { sql, undefinedVariable } = text;
-  return whenLoaded([variablesOf(session, scope.isStored ? [] : text.tokens)], (variables: SessionNames["variables"]) =>
-    whenLoaded(functions, (...found: (LinkedFunction | undefined)[]): LinkedText => {
+  const { sql, tokens, undefinedVariable } = text;
+  const qualifiers = text.inputs.map((input) =>
+    input.kind === "table" ? qualifierOf(session, input.name, { tokens, scope }) : undefined,
+  );
+  return whenLoaded([variablesOf(session, scope.isStored ? [] : tokens)], (variables: SessionNames["variables"]) =>
+    whenLoaded(functions, (...found: (LinkedFunction | undefined)[]): Eventual<LinkedText> => {
       const [all, routines] = [[...inputs], new Map<string, Routine>()];
       for (const [index, one] of found.entries()) {
         if (one === undefined) continue;
@@ -75,9 +78,41 @@ export function linkText(
         );
         if ("inputs" in one) all.push(...one.inputs);
       }
-      return { sql, inputs: all, names: { variables, routines }, undefinedVariable };
+      return whenLoaded(qualifiers, (...known: (Name | undefined)[]): LinkedText => ({
+        sql,
+        inputs: all,
+        names: { variables, routines, qualifiers: known },
+        undefinedVariable,
+      }));
     }),
   );
+}
+
+/** Returns the catalog and the database of a table. It waits for the current ones only if the text has a name such as `shop.sales.id`. */
+function qualifierOf(
+  session: FrameSession,
+  name: Name,
+  { tokens, scope }: Pick<TextNames, "tokens"> & { readonly scope: NameScope },
+): Eventual<Name | undefined> {
+  const written = name.slice(0, -1);
+  if (written.length === 0 && !scope.isStored && viewNamed(session, name) !== undefined) return undefined;
+  const isNeeded = tokens.some(
+    ({ text }, index) =>
+      tokens[index - 1]?.text === "." && tokens[index + 1]?.text === "." && isSameName(text, name.at(-1)),
+  );
+  if (!isNeeded || written.length > 1) return written;
+  return whenLoaded([currentDatabaseOf(session, scope)], (current: Name) =>
+    written.length === 0 ? current : [...current.slice(0, 1), ...written],
+  );
+}
+
+/** A query loads stored texts while it runs, and must not wait for later commands then. */
+function currentDatabaseOf({ host: { sql } }: FrameSession, { database, isStored }: NameScope): Eventual<Name> {
+  const current = isStored ? database.value : sql.valueOf(database);
+  return async (scope) => {
+    const known = (await loaded(current, scope)) ?? [];
+    return known.length > 0 ? known : await (await sql.runner()).currentDatabase(scope);
+  };
 }
 
 /** Returns the variables whose names occur among some tokens. */
@@ -107,11 +142,8 @@ export function isBuiltIn(name: string): boolean {
   );
 }
 
-function linkFunction(
-  session: FrameSession,
-  name: string,
-  { database, isStored, parents }: NameScope,
-): Eventual<LinkedFunction | undefined> {
+function linkFunction(session: FrameSession, name: string, names: NameScope): Eventual<LinkedFunction | undefined> {
+  const { isStored, parents } = names;
   const { sql } = session.host;
   const link = ({ definition, text, scope }: FunctionText): Eventual<LinkedFunction> =>
     whenLoaded([linkText(session, text, { scope })], (linked: LinkedText) => ({ ...linked, definition }));
@@ -119,18 +151,19 @@ function linkFunction(
   if (own !== undefined)
     return "expand" in own ? own : link({ ...own, scope: { ...own.scope, parents: withParent(parents, `${name}()`) } });
   const position = databaseFunctions.get(name);
-  if (position === undefined && (isBuiltIn(name) || !sql.hasWarehouse)) return undefined;
-  const assigned = position === undefined ? database : sql.database;
-  // A query loads stored texts while it runs, and must not wait for later commands then.
-  const current = isStored ? assigned.value : sql.valueOf(assigned);
-  return async (queryScope) => {
-    const [runner, known = []] = [await sql.runner(), await loaded(current, queryScope)];
-    if (position === undefined) {
-      const found = await runner.findFunction?.({ name: name.split("."), database: known, parents, scope: queryScope });
-      return found && (await loaded(link(found), queryScope));
-    }
-    const value = (known.length > 0 ? known : await runner.currentDatabase(queryScope)).at(position) ?? null;
-    return { expand: () => ({ kind: "literal", value }) };
+  if (position !== undefined)
+    return whenLoaded(
+      [currentDatabaseOf(session, { ...names, database: sql.database })],
+      (current: Name): LinkedFunction => ({
+        expand: () => ({ kind: "literal", value: current.at(position) ?? null }),
+      }),
+    );
+  if (isBuiltIn(name) || !sql.hasWarehouse) return undefined;
+  const current = currentDatabaseOf(session, names);
+  return async (scope) => {
+    const [runner, database] = [await sql.runner(), await loaded(current, scope)];
+    const found = await runner.findFunction?.({ name: name.split("."), database, parents, scope });
+    return found && (await loaded(link(found), scope));
   };
 }
 
