@@ -1,4 +1,4 @@
-import { hasLength, isSparse, type Vector } from "./vector.ts";
+import { checkLength, isSparse, type Vector } from "./vector.ts";
 
 /** A feature of a model. */
 export interface FeatureShape {
@@ -41,10 +41,11 @@ export class FeatureRow {
   }
 
   #addVector(vector: Vector | null, first: number, size: number, name: string): void {
-    if (!hasLength(vector, size, name)) {
+    if (vector === null) {
       for (let at = 0; at < size; at += 1) this.#add(first + at, null);
       return;
     }
+    checkLength(vector, size, name);
     if (isSparse(vector)) {
       const { indices, values } = vector;
       for (let at = 0; at < indices.length; at += 1) this.#add(first + (indices[at] as number), values[at] as number);

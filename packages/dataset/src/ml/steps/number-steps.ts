@@ -2,7 +2,7 @@ import { DatasetError } from "../../base/dataset-error.ts";
 import { positionOf } from "../kernels/value-counts.ts";
 import { FeatureRow, type FeatureShape } from "./feature-row.ts";
 import type { Unseen } from "./label-steps.ts";
-import { denseOf, hasLength, isSparse, type SparseVector, type Vector } from "./vector.ts";
+import { checkLength, denseOf, isSparse, type SparseVector, type Vector } from "./vector.ts";
 
 type NumberStep = (inputs: readonly unknown[]) => unknown;
 type Feature = number | Vector | null;
@@ -55,7 +55,8 @@ function entryStep(
   const keepsZeros = Array.from({ length: size }, (_, entry) => map(0, entry)).every((value) => value === 0);
   return (inputs) => {
     const vector = inputs[0] as Vector | null;
-    if (!hasLength(vector, size, name)) return null;
+    if (vector === null) return null;
+    checkLength(vector, size, name);
     if (!keepsZeros || !isSparse(vector)) return denseOf(vector).map(map);
     const { indices, values } = vector;
     return { size, indices, values: values.map((value, at) => map(value, indices[at] as number)) };

@@ -1,15 +1,33 @@
 import { DatasetError } from "../../base/dataset-error.ts";
 import { shorten } from "../../base/shorten.ts";
 import { isDenseOutput, openProgram, outputOf, planSteps, writerOf } from "./step-program.ts";
-import type { Step, StepInput } from "./step.ts";
+import type { InputKind, Step, StepInput } from "./step.ts";
 import { formOf } from "./input-rules.ts";
 
 export type PlainRow = Readonly<Record<string, unknown>>;
 
 /** Returns the function that computes the columns `outputs` of a row in this thread. */
 export function createPredictor(steps: readonly Step[], outputs: readonly string[]): (row: unknown) => PlainRow {
+  const open = (nullKind: InputKind): ((row: unknown) => PlainRow) =>
+    openPredictor(
+      steps.map((step, index) => withForms(step, steps.slice(0, index), nullKind)),
+      outputs,
+    );
+  const withNullNumbers = open("number");
+  let withNullVectors: typeof withNullNumbers | undefined;
+  return (row) => {
+    try {
+      return withNullNumbers(row);
+    } catch {
+      // The assembler cannot tell a null vector from a null number, so its result may be too short. Other errors occur again.
+      return (withNullVectors ??= open("vector"))(row);
+    }
+  };
+}
+
+function openPredictor(steps: readonly Step[], outputs: readonly string[]): (row: unknown) => PlainRow {
   const { program } = planSteps(
-    steps.map((step, index) => withKnownForms(step, steps.slice(0, index))),
+    steps,
     outputs.map((name) => ({ name, kind: "number" })),
   );
   const run = openProgram(program);
@@ -26,11 +44,12 @@ export function createPredictor(steps: readonly Step[], outputs: readonly string
   };
 }
 
-/** Tells a step which of its inputs are vectors of earlier steps. The fields of a row have no types. */
-function withKnownForms(step: Step, earlier: readonly Step[]): Step {
+/** Tells a step which of its inputs are vectors. `nullKind`: the form of a null in the row, which has no type. */
+function withForms(step: Step, earlier: readonly Step[], nullKind: InputKind): Step {
   const formOfInput = ({ name, kind }: StepInput): StepInput => {
     const writer = earlier[writerOf(earlier, name)];
-    return { name, kind: writer === undefined ? kind : formOf(kind, writer.type) };
+    if (writer !== undefined) return { name, kind: formOf(kind, writer.type) };
+    return { name, kind: kind === "feature" ? nullKind : kind };
   };
   return { ...step, ...step.specialize?.(step.inputs.map(formOfInput)) };
 }

@@ -43,14 +43,7 @@ export function wrongLengthText(name: string, length: number): string {
   return `column ${JSON.stringify(name)} has vectors of different lengths; all must have the length ${length}`;
 }
 
-/**
- * True if a vector has this length, and false if it is missing. Throws for other lengths. A short vector with a missing entry is
- * missing, because `predict` cannot tell a NULL vector from a NULL number when it joins the fields of a row.
- */
-export function hasLength(vector: Vector | null, length: number, name: string): vector is Vector {
-  if (vector === null) return false;
-  const own = isSparse(vector) ? vector.size : vector.length;
-  if (own === length) return true;
-  if (own < length && denseOf(vector).some((value) => Number.isNaN(value ?? Number.NaN))) return false;
-  throw new DatasetError("invalid-value", wrongLengthText(name, length));
+export function checkLength(vector: Vector, length: number, name: string): void {
+  if ((isSparse(vector) ? vector.size : vector.length) !== length)
+    throw new DatasetError("invalid-value", wrongLengthText(name, length));
 }
