@@ -13,11 +13,13 @@ export interface GradientArgs {
   readonly scoreCount: number;
   /** The coefficient for a feature and a score is at `feature * scoreCount + score`. The intercepts follow. */
   readonly coefficients: Float64Array;
+  /** `squares` subtracts this from each label. Default: 0. */
+  readonly labelMean?: number | undefined;
 }
 
 /** Returns the derivative of the loss for each coefficient, followed by the loss. */
 export function gradientKernel(blocks: readonly SparseBlock[], args: GradientArgs): Float64Array {
-  const { loss, scoreCount, coefficients } = args;
+  const { loss, scoreCount, coefficients, labelMean = 0 } = args;
   const classOf = classFinder(args.classes);
   const sums = new Float64Array(coefficients.length + 1);
   const intercepts = coefficients.length - scoreCount;
@@ -37,7 +39,7 @@ export function gradientKernel(blocks: readonly SparseBlock[], args: GradientArg
       }
       const label = labels[row] as number;
       const weight = weights?.[row] ?? 1;
-      total += weight * toErrors(loss, scores, loss === "squares" ? label : classOf(label));
+      total += weight * toErrors(loss, scores, loss === "squares" ? label - labelMean : classOf(label));
       for (let k = 0; k < scoreCount; k += 1) {
         const error = weight * (scores[k] as number);
         sums[intercepts + k] = (sums[intercepts + k] as number) + error;

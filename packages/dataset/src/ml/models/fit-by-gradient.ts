@@ -48,7 +48,10 @@ async function fitSparse(blocks: Blocks, names: readonly string[], settings: Gra
   const { weights, means, squares } = mergeSpreads(await blocks.run("spreads", { featureCount, classes: undefined }));
   const [total = 0] = weights;
   if (total === 0) throw emptyFrame(names);
-  const { lassos, ridges } = await readPenalties(blocks, penalty, { total, squares, isLinear: loss === "squares" });
+  // The tolerance is relative to the first loss, which a large mean of the label would inflate.
+  const isCentered = loss === "squares" && penalty.penalty !== undefined;
+  const labelMean = isCentered ? (addArrays(await blocks.run("labelSum", undefined))[1] as number) / total : undefined;
+  const { lassos, ridges } = await readPenalties(blocks, penalty, { total, squares, labelMean });
   // The search is on centered features, scaled by the second derivatives at 0. Constant features keep the coefficient 0.
   const bend = loss === "squares" ? 1 : 1 / Math.max(4, scoreCount);
   const scales = squares.map((sum, i) => (sum === 0 ? 0 : 1 / Math.sqrt(bend * sum + (ridges[i] as number))));
@@ -68,7 +71,7 @@ async function fitSparse(blocks: Blocks, names: readonly string[], settings: Gra
   };
   const lossAt = async (point: Float64Array): Promise<LossAt> => {
     const coefficients = coefficientsAt(point);
-    const sums = addArrays(await blocks.run("gradient", { loss, classes, scoreCount, coefficients }));
+    const sums = addArrays(await blocks.run("gradient", { loss, classes, scoreCount, coefficients, labelMean }));
     let added = 0;
     for (let k = 0; k < scoreCount; k += 1) {
       const errors = sums[last + k] as number;
@@ -95,7 +98,7 @@ async function fitSparse(blocks: Blocks, names: readonly string[], settings: Gra
   const all = coefficientsAt(found.point);
   // A common term of the intercepts changes no probability. Their sum is 0, as in Spark; without a lasso the search keeps it so.
   const shift = hasLasso && loss === "softmax" ? all.subarray(last).reduce((a, b) => a + b) / scoreCount : 0;
-  const intercepts = Array.from(all.subarray(last), (intercept) => intercept - shift);
+  const intercepts = Array.from(all.subarray(last), (intercept) => intercept - shift + (labelMean ?? 0));
   const coefficients = intercepts.map((_, k) =>
     Array.from(means, (_mean, i) => (all[i * scoreCount + k] as number) + 0),
   );

@@ -41,7 +41,7 @@ export async function fitClasses(blocks: ClassBlocks, penalty: AnyPenalty): Prom
   const scale = scaleOf(sample);
   const start = new Float64Array(names.length);
   const squares = penalty.isStandardized === true ? await readSquares(blocks) : new Float64Array(names.length - 1);
-  const { lassos, ridges } = await readPenalties(blocks, penalty, { total: totalWeight, squares, isLinear: false });
+  const { lassos, ridges } = await readPenalties(blocks, penalty, { total: totalWeight, squares });
   const penaltiesFor = (share: number): Penalties => ({
     lassos: scale.deviations.map((deviation, i) => (share * (lassos[i] as number)) / deviation),
     ridges: scale.deviations.map((deviation, i) => (share * (ridges[i] as number)) / deviation / deviation),

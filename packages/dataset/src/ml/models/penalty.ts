@@ -28,12 +28,15 @@ export interface AnyPenalty extends PenaltyOptions {
 
 const lassoOption: ForeignOption<AnyPenalty> = {
   use: "lassoShare",
-  isHarmful: (value, { penalty }) => Number(value) !== 0 && penalty !== undefined,
+  isHarmful: (value, { penalty }) => Number(value) !== 0 && Number(penalty) > 0,
 };
 
 /** The options of Spark and scikit-learn. To ignore them would fit another model. */
 export const foreignPenalties: Readonly<Record<string, ForeignOption<AnyPenalty>>> = {
-  regParam: { use: "penalty", isHarmful: (value, { ridge }) => Number(value) !== 0 && ridge === undefined },
+  regParam: {
+    remedy: "use penalty",
+    isHarmful: (value, { ridge, penalty }) => Number(value) !== 0 && ridge === undefined && typeof penalty !== "number",
+  },
   elasticNetParam: lassoOption,
   l1_ratio: lassoOption,
 };
@@ -90,15 +93,15 @@ export function penaltiesOf(options: AnyPenalty, { total, squares, labelSquares,
 /** Spark uses the variances of the population for a linear regression with at most this many features, and otherwise those of a sample. */
 const populationWidthMax = 4096;
 
-/** Returns the penalties, and reads the statistics of the label and the weights if they need them. */
+/** Returns the penalties, and reads the statistics of the label and the weights if they need them. Classes have no `labelMean`. */
 export async function readPenalties(
   blocks: Blocks,
   options: AnyPenalty,
-  { total, squares, isLinear }: Pick<PenaltyScale, "total" | "squares"> & { readonly isLinear: boolean },
+  { total, squares, labelMean }: Pick<PenaltyScale, "total" | "squares"> & { readonly labelMean?: number | undefined },
 ): Promise<Penalties> {
   if (options.penalty === undefined) return penaltiesOf(options, { total, squares, labelSquares: 0, divisor: total });
-  const [, labelSum = 0] = isLinear ? addArrays(await blocks.run("labelSum", undefined)) : [];
-  const [weightSquares = 0, labelSquares = 0] = addArrays(await blocks.run("labelSquares", { mean: labelSum / total }));
+  const isLinear = labelMean !== undefined;
+  const [weightSquares = 0, labelSquares = 0] = addArrays(await blocks.run("labelSquares", { mean: labelMean ?? 0 }));
   const divisor = isLinear && squares.length <= populationWidthMax ? total : total - weightSquares / total;
   return penaltiesOf(options, { total, squares, labelSquares: isLinear ? labelSquares : 0, divisor });
 }
