@@ -4,7 +4,7 @@ import path from "node:path";
 import { createPrng } from "@tutti/stdx";
 import { collectWarnings } from "@tutti/testkit";
 import { afterAll, expect, test } from "vitest";
-import { createContext, type DataFrame } from "../../src/index.ts";
+import { col, createContext, exists, type DataFrame } from "../../src/index.ts";
 import * as ml from "../../src/ml/index.ts";
 
 const tutti = createContext();
@@ -45,6 +45,34 @@ test("a model after the assembler predicts null for a missing vector", async () 
   const model = await pipeline.fit(frameOf([1, 2].map((n) => ({ n, d: [n, 3], s: sparse }))));
   expect(model.predict({ n: 1, d: null, s: sparse })).toEqual({ prediction: null });
   expect(() => model.predict({ n: 1, d: [1], s: sparse })).toThrow("must have the length 6");
+});
+
+test("a vector that is too short is an error even if an entry is missing", async () => {
+  const imputer = ml.imputer({ features: ["v"] });
+  const [whole, short] = [{ v: [1, 2, 3] }, { v: [100, Number.NaN] }];
+  const model = await imputer.fit(frameOf([whole]));
+  expect(() => model.predict(short)).toThrow("must have the length 3");
+  await expect(model.transform(frameOf([short])).collect()).rejects.toThrow("must have the length 3");
+  await expect(imputer.fit(frameOf([whole, short]))).rejects.toThrow("must have the length 3");
+});
+
+test("a stage transforms the rows of a correlated subquery", async () => {
+  const matches = frameOf([{ x: 1 }]).filter(col("x").eq(col("key").outer()));
+  const inner = ml.vectorAssembler({ features: ["x"], output: "out" }).transform(matches);
+  expect(await valuesOf(frameOf([{ key: 1 }, { key: 2 }]).filter(exists(inner)), "key")).toEqual([1]);
+});
+
+test("a broadcast hint passes through a stage whose input types are not known yet", async () => {
+  const hinted = ml
+    .vectorAssembler({ features: ["x"], output: "out" })
+    .transform(tutti.sql`select 1 as x`.hint("broadcast"));
+  const warnings = await collectWarnings(() => hinted.join(frameOf([{ x: 1 }]), "x", "anti").count());
+  expect(warnings).toEqual([expect.stringContaining("cannot broadcast its left side")]);
+});
+
+test("a stage reads a field of the result of the previous stage", async () => {
+  const joined = ml.vectorAssembler({ features: ["x"], output: "v", isSparse: true }).transform(frameOf([{ x: 7 }]));
+  expect(await valuesOf(ml.vectorAssembler({ features: ["v.size"], output: "out" }).transform(joined))).toEqual([[1]]);
 });
 
 test("the assembler reads fields of structs, parses strings with a warning, and names a string that is no number", async () => {
@@ -142,6 +170,23 @@ test("both solvers of the lasso agree on correlated features, and set coefficien
   expect(orthant.coefficients).toEqual(newton.coefficients.map((one) => (one === 0 ? 0 : expect.closeTo(one, 4))));
 });
 
+test("the lasso of long vectors does not depend on the mean of the label", async () => {
+  const rows = [1, 2, 3, 4].map((x) => ({
+    v: { size: 2048, indices: [0, 1], values: [x, (x * x) / 10] },
+    y: 1e9 + 2 * x,
+  }));
+  const options = { features: ["v"], label: "y", penalty: 0.125, lassoShare: 1, isStandardized: false };
+  const { coefficients, intercept } = await ml.linearRegression(options).fit(frameOf(rows));
+  expect([coefficients[0], intercept - 1e9]).toEqual([expect.closeTo(1.9, 6), expect.closeTo(0.25, 5)]);
+});
+
+test("l1_ratio beside scikit-learn's penalty l2 only causes a warning, because it has no effect there", async () => {
+  const options = { features: ["x"], label: "y", ridge: 1, penalty: "l2" as never, l1_ratio: 0.5 };
+  expect(await collectWarnings(() => ml.logisticRegression(options))).toContainEqual(
+    expect.stringContaining("l1_ratio"),
+  );
+});
+
 const [named, labeled] = [
   { column: "x", output: "out" },
   { features: ["x"], label: "y" },
@@ -151,6 +196,7 @@ test.each<[string, () => unknown]>([
   ["only one of ridge and penalty", () => ml.linearRegression({ ...labeled, ridge: 1, penalty: 1 })],
   ["lassoShare must be", () => ml.logisticRegression({ ...labeled, penalty: 1, lassoShare: 2 })],
   ["use lassoShare", () => ml.linearRegression({ ...labeled, penalty: 1, ...{ elasticNetParam: 1 } })],
+  ["no option regParam", () => ml.linearRegression({ ...labeled, penalty: "l2" as never, ...{ regParam: 1 } })],
   ["strictly ascending", () => ml.bucketizer({ ...named, splits: [0, 1, 1] })],
   ["bucketCount must be", () => ml.quantileDiscretizer({ ...named, bucketCount: 1 })],
   ["p must be", () => ml.normalizer({ features: ["x"], output: "out", p: 0.5 })],

@@ -3,6 +3,7 @@ import type { Expression } from "../../plan/expression.ts";
 import { filtersOfScan } from "../../plan/filtered-scan.ts";
 import { leavesOf } from "../../plan/leaves.ts";
 import type { PlanNode, ScanNode } from "../../plan/plan-node.ts";
+import { mapNarrowInput } from "../session/deferred-plan.ts";
 
 /** The conditions of scans that belong to one filter, and whose columns are inferred from the files that it keeps. */
 export type ScanConditions = WeakMap<ScanNode, readonly Expression[]>;
@@ -77,6 +78,7 @@ function namesColumns(node: PlanNode): boolean {
 
 /** Returns the node itself if no input changes. */
 function mapInputs(node: PlanNode, map: (input: PlanNode) => PlanNode): PlanNode {
+  if (node.kind === "deferred") return mapNarrowInput(node, map);
   let isChanged = false;
   const mapped = (input: PlanNode): PlanNode => {
     const other = map(input);

@@ -22,15 +22,30 @@ export function whenLoaded<T, R>(parts: readonly Eventual<T>[], make: (...values
 
 const loads = new WeakMap<DeferredNode["slot"], Load<PlanNode>>();
 
-export function deferredNode(
-  plan: Eventual<PlanNode>,
-  inputs: readonly PlanNode[] = [],
-  traits: Pick<DeferredNode, "isNarrow"> = {},
-): PlanNode {
+export function deferredNode(plan: Eventual<PlanNode>, inputs: readonly PlanNode[] = []): PlanNode {
   if (!isLoad(plan)) return plan;
   const slot = {};
   loads.set(slot, plan);
-  return Object.freeze({ kind: "deferred", slot, inputs, ...traits });
+  return Object.freeze({ kind: "deferred", slot, inputs });
+}
+
+type NarrowLoad = (input: PlanNode, scope: QueryScope) => Promise<PlanNode>;
+
+const narrowLoads = new WeakMap<DeferredNode["slot"], NarrowLoad>();
+
+/** Defers a plan that only adds columns to its input. */
+export function narrowDeferredNode(input: PlanNode, load: NarrowLoad): PlanNode {
+  const node = deferredNode((scope) => load(input, scope), [input]) as DeferredNode;
+  narrowLoads.set(node.slot, load);
+  return Object.freeze({ ...node, isNarrow: true });
+}
+
+/** Defers a narrow plan again if its input changes. Returns other nodes as they are. */
+export function mapNarrowInput(node: DeferredNode, map: (input: PlanNode) => PlanNode): PlanNode {
+  const load = narrowLoads.get(node.slot);
+  if (load === undefined) return node;
+  const input = map(node.inputs[0] as PlanNode);
+  return input === node.inputs[0] ? node : narrowDeferredNode(input, load);
 }
 
 export function isDeferred(value: object): value is DeferredNode {

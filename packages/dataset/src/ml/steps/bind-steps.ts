@@ -20,8 +20,8 @@ export type ColumnReader = Pick<Step, "operation" | "inputs" | "isStrict">;
 /** The last binding of each step. Equal bindings are one object, so that they share their function in the engine. */
 const bindings = new WeakMap<Step, { readonly key: string; readonly bound: Step }>();
 
-/** Checks the types of all inputs, and returns the steps for the forms that the inputs have. */
-export function bindSteps(steps: readonly Step[], base: BaseColumns): readonly Step[] {
+/** Checks the types of all inputs, and returns the steps for the forms that the inputs have. Without a `base`, its columns count as fitting. */
+export function bindSteps(steps: readonly Step[], base?: BaseColumns): readonly Step[] {
   const earlier: Step[] = [];
   for (const step of steps) {
     const inputs = bindInputs(step, earlier, base);
@@ -43,11 +43,13 @@ export function bindSteps(steps: readonly Step[], base: BaseColumns): readonly S
 }
 
 /** Checks the columns that a stage reads after some steps, and returns them with their forms. */
-export function bindInputs(reader: ColumnReader, earlier: readonly Step[], base: BaseColumns): StepInput[] {
+export function bindInputs(reader: ColumnReader, earlier: readonly Step[], base?: BaseColumns): StepInput[] {
   const { operation = "transform", isStrict = false } = reader;
   return reader.inputs.map(({ name, kind: wanted }) => {
     const writer = earlier[writerOf(earlier, name)];
-    const type = writer?.type ?? baseType(name, { operation, earlier, base });
+    const type =
+      writer?.type ??
+      (base === undefined ? inputRules[wanted].type.dataType : baseType(name, { operation, earlier, base }));
     const kind = formOf(wanted, type);
     if (inputRules[kind].fits(type)) return { name, kind };
     const message = `${operation}: column ${JSON.stringify(name)} must ${inputRules[wanted].demand}, got ${typeText(type)}; ${remedyFor(wanted, type)}`;
@@ -72,7 +74,7 @@ function baseType(
   const added = earlier.map(({ output, type }) => ({ name: output, type, nullable: true }));
   const fields = [...base.schema, ...added];
   try {
-    return /[.`]/.test(name) ? base.typeOfPath(name) : (fields[indexOfName(fields, name)] as Field).type;
+    return name.includes(".") ? base.typeOfPath(name) : (fields[indexOfName(fields, name)] as Field).type;
   } catch (cause) {
     throw cause instanceof DatasetError
       ? new DatasetError(cause.code, `${operation}: ${cause.plainMessage}`, { cause })

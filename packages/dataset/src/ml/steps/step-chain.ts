@@ -1,17 +1,19 @@
 import { serialize } from "node:v8";
 import { assert } from "@tutti/stdx";
+import { DatasetError } from "../../base/dataset-error.ts";
+import type { QueryScope } from "../../base/query-scope.ts";
 import type { Column } from "../../frame/columns/column.ts";
 import { createFrame, sessionOf } from "../../frame/data-frame-handle.ts";
 import type { DataFrame, NamedColumns } from "../../frame/data-frame.ts";
 import { planOf } from "../../frame/frame-plan.ts";
 import { col } from "../../frame/functions/core-functions.ts";
 import { batchUdf } from "../../frame/functions/udf.ts";
-import { deferredNode } from "../../frame/session/deferred-plan.ts";
+import { narrowDeferredNode } from "../../frame/session/deferred-plan.ts";
 import type { ColumnBatch } from "../../plan/column-batch.ts";
 import type { DataType, Schema } from "../../plan/data-type.ts";
 import type { PlanNode } from "../../plan/plan-node.ts";
 import { mlTools, registerMlTools } from "../data/task-tools.ts";
-import { isDenseOutput, planSteps } from "./step-program.ts";
+import { isDenseOutput, planSteps, writerOf } from "./step-program.ts";
 import type { Step, StepInput } from "./step.ts";
 import { bindInputs, bindSteps, type BaseColumns, type ColumnReader } from "./bind-steps.ts";
 import { inputColumn, inputRules } from "./input-rules.ts";
@@ -39,6 +41,14 @@ function chainOf(frame: DataFrame): StepChain {
   return { base: createFrame(session, moved), steps: inner.steps };
 }
 
+/** Returns the chain that some inputs continue. Kernels find only plain names, so a path into the result of a step starts a new chain. */
+function chainFor(frame: DataFrame, inputs: readonly StepInput[]): StepChain {
+  const chain = chainOf(frame);
+  const isResult = (name: string): boolean => writerOf(chain.steps, name) >= 0;
+  const hasPath = inputs.some(({ name }) => !isResult(name) && name.split(".").some(isResult));
+  return hasPath ? { base: frame, steps: [] } : chain;
+}
+
 function baseColumns(base: DataFrame, schema: Schema): BaseColumns {
   const typeOfPath = (name: string): DataType => {
     const [field] = sessionOf(base).knownSchemaOf(planOf("transform", base.select(col(name)))) ?? [];
@@ -56,7 +66,7 @@ export interface CheckedColumns extends StepChain {
 /** Checks the columns of an estimator before it starts a job. */
 export async function checkColumns(frame: unknown, reader: ColumnReader): Promise<CheckedColumns> {
   planOf("fit", frame);
-  const { base, steps: unbound } = chainOf(frame as DataFrame);
+  const { base, steps: unbound } = chainFor(frame as DataFrame, reader.inputs);
   const columns = baseColumns(base, await base.schema());
   const steps = bindSteps(unbound, columns);
   return { base, steps, inputs: bindInputs(reader, steps, columns) };
@@ -64,19 +74,25 @@ export async function checkColumns(frame: unknown, reader: ColumnReader): Promis
 
 /** Adds the columns of steps to a frame. If only files or a SQL text tell the types of the inputs, the first action plans the steps. */
 export function applySteps(frame: DataFrame, added: readonly Step[]): DataFrame {
-  const { base, steps: earlier } = chainOf(frame);
+  const { base, steps: earlier } = chainFor(
+    frame,
+    added.flatMap(({ inputs }) => inputs),
+  );
   const steps = [...earlier, ...added];
   const session = sessionOf(base);
   const input = planOf("transform", base);
-  const planFor = (schema: Schema): PlanNode =>
-    planOf("transform", addSteps(base, bindSteps(steps, baseColumns(base, schema))));
+  const planFor = (rows: DataFrame, schema: Schema | undefined): PlanNode =>
+    planOf("transform", addSteps(rows, bindSteps(steps, schema && baseColumns(rows, schema))));
+  const load = async (below: PlanNode, scope: QueryScope): Promise<PlanNode> => {
+    const analyzed = await session.analyze(below, scope).catch((thrown: unknown) => {
+      // A correlated subquery has types only inside its outer query, whose analysis reports any other invalid plan.
+      if (thrown instanceof DatasetError && thrown.code === "invalid-plan") return undefined;
+      throw thrown;
+    });
+    return planFor(createFrame(session, below), analyzed?.schema);
+  };
   const known = session.knownSchemaOf(input);
-  const plan =
-    known === undefined
-      ? deferredNode(async (scope) => planFor((await session.analyze(input, scope)).schema), [input], {
-          isNarrow: true,
-        })
-      : planFor(known);
+  const plan = known === undefined ? narrowDeferredNode(input, load) : planFor(base, known);
   chains.set(plan, { base, steps });
   return createFrame(session, plan);
 }

@@ -60,7 +60,7 @@ function broadcastOf({ left, right, how }: JoinNode): Pick<Sides, "broadcast"> {
 function hasHint(plan: PlanNode): boolean {
   let node = plan;
   while (node.kind !== "broadcast" && "input" in node) node = node.input;
-  return node.kind === "broadcast";
+  return node.kind === "deferred" && node.isNarrow === true ? node.inputs.some(hasHint) : node.kind === "broadcast";
 }
 
 /** Returns the names of both sides' columns. A name that both have gets a suffix, or the alias of its frame. */

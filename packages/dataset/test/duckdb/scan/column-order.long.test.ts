@@ -1,5 +1,6 @@
 import { beforeEach, expect, test } from "vitest";
 import { col } from "../../../src/index.ts";
+import { vectorAssembler } from "../../../src/ml/index.ts";
 import { openWithFolder } from "../../open-with-folder.ts";
 import { stubS3 } from "../../files/s3/stub-s3.ts";
 
@@ -29,6 +30,11 @@ test("a union in SQL matches the columns in the order of the whole table", async
 
 test("toDF names the columns of a filtered partition in the order of the whole table", async () => {
   expect(await dayOf(2).toDF("x", "y", "day").collect()).toEqual([{ x: 10n, y: 20n, day: 2n }]);
+});
+
+test("toDF after an ML stage names the columns in the order of the whole table", async () => {
+  const joined = vectorAssembler({ features: ["a"], output: "v" }).transform(dayOf(2));
+  expect(await joined.toDF("x", "y", "day", "v").collect()).toEqual([{ x: 10n, y: 20n, day: 2n, v: [10] }]);
 });
 
 test("a union of partitions with the same columns opens only the partitions that its filters keep", async () => {
