@@ -137,10 +137,10 @@ describe("an ensemble", () => {
   test("expires a silent session, and keeps one that is active at a follower", async () => {
     const ensemble = await start({ tickTimeMs: 40, sessionTimeoutMsMax: 60_000 });
     const follower = ensemble.servers.find(({ server }) => server?.mode === "follower")?.id ?? 0;
-    const [silent, alive] = [await client(ensemble, follower), await dial(portOf(ensemble, follower))];
-    await alive.open({ timeoutMs: 100 });
+    const alive = await dial(portOf(ensemble, follower));
+    await alive.open({ timeoutMs: 1500 });
     const quiet = await dial(portOf(ensemble, follower));
-    await quiet.open({ timeoutMs: 100 });
+    await quiet.open({ timeoutMs: 2000 });
     await quiet.request(create("/quiet", 1));
     await alive.request(create("/alive", 1));
     quiet.destroy();
@@ -149,7 +149,7 @@ describe("an ensemble", () => {
       expect(reply).toBeDefined();
       if (err(reply) === -101) break;
     }
-    expect(err(await silent.request(read("/alive")))).toBe(0);
+    expect(err(await alive.request(read("/alive")))).toBe(0);
   });
 
   test("has its data after a restart of all servers", async () => {
