@@ -21,6 +21,11 @@ import type { Warehouse } from "./warehouse.ts";
 /** The `version` of a scan: tells whether it would read other files of this later state of its table. */
 export type ScanCheck = (table: StoredTable) => Promise<boolean>;
 
+/** The `table` of a scan's version. It is not the table's id, which changes when `saveAsTable` overwrites it. */
+export function scanNameOf(key: string): string {
+  return `warehouse table ${key}`;
+}
+
 /** Returns the plan of a table of files. Each query reads the table that has the name then. */
 export async function planOfStoredTable(
   warehouse: Warehouse,
@@ -74,10 +79,11 @@ async function openStored(warehouse: Warehouse, key: string, signal: AbortSignal
         throw new DatasetError("not-found", `other writers keep replacing the files of ${key}; try again`);
       const files = listed.files.filter(({ path }) => !later.some((id) => path.includes(id)));
       const hasChanged: ScanCheck = async (now) =>
-        now.commits[0] !== table.commits[0] &&
-        !isDeepStrictEqual((await listTable(warehouse, now, { filters, signal: undefined })).files, files);
+        now.id !== table.id ||
+        (now.commits[0] !== table.commits[0] &&
+          !isDeepStrictEqual((await listTable(warehouse, now, { filters, signal: undefined })).files, files));
       const reader = readerOfTable(table);
-      return { ...listed, files, ...(reader && { reader }), version: { table: table.id, version: hasChanged } };
+      return { ...listed, files, ...(reader && { reader }), version: { table: scanNameOf(key), version: hasChanged } };
     },
   };
 }

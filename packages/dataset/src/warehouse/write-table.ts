@@ -21,7 +21,7 @@ import {
   registeredAs,
   type PartitionValues,
 } from "./partitions.ts";
-import type { ScanCheck } from "./read-table.ts";
+import { scanNameOf, type ScanCheck } from "./read-table.ts";
 import { writingOf } from "./table-formats.ts";
 import type { Warehouse, CatalogTransaction, CommandJob } from "./warehouse.ts";
 
@@ -93,7 +93,7 @@ export async function currentTable(
 /** An overwrite that has read its own table must not lose the rows of another writer. */
 async function checkReads(key: string, table: StoredTable, reads: TableReads): Promise<void> {
   for (const read of reads.list({ forSink: false })) {
-    if (read.table !== table.id || !(await (read.version as ScanCheck)(table))) continue;
+    if (read.table !== scanNameOf(key) || !(await (read.version as ScanCheck)(table))) continue;
     if (!read.isCached)
       throw new DatasetError(
         "write-failed",

@@ -87,6 +87,15 @@ test.each([undefined, "s3://lake"])(
   },
 );
 
+test("saveAsTable fails if another writer has replaced the table that it has read", async () => {
+  const { tutti, run, directory } = openWarehouse();
+  await run("create table t as select 1 as n");
+  const other = openWarehouse({}, directory).tutti.sparkSql("select 2 as n").write.mode("overwrite");
+  const rows = tutti.table("t").mapAsync(async () => (await other.saveAsTable("t"), { n: 3 }), struct({ n: t.int }));
+  await expect(rows.write.mode("overwrite").saveAsTable("t")).rejects.toMatchObject({ isConflict: true });
+  expect(await run("table t")).toEqual(["2"]);
+});
+
 test("an overwrite fails if another writer has changed the rows that it has read", async () => {
   const { tutti, run, directory } = openWarehouse();
   await run("create table t as select 1 as n");
