@@ -116,6 +116,7 @@ export const guideSidebar = [
       items: [
         page("Guarantees", "guarantees"),
         page("Errors", "errors"),
+        page("Warnings", "warnings"),
         page("Operating", "operating"),
         page("Backups and migration", "backups"),
         page("Upgrading", "upgrading"),

@@ -217,7 +217,7 @@ const evidence: Readonly<Record<string, readonly [Evidence, ...Evidence[]]>> = {
     optionRule("a strict function throws"),
   ],
   "A known option with a value out of range": [coord("integration/server", "one error names all invalid options")],
-  "Each warning is a process warning": [unknownOption],
+  "Other mistakes cause a": [unknownOption],
   "an unknown option |": [unknownOption],
   "options that are not an object |": [datasetOption("sortByKey ignores a boolean")],
   "a surplus argument": [datasetOption("frame.union takes 1 argument")],
@@ -246,7 +246,6 @@ const remarks: readonly string[] = [
   "Functions must be associative",
   "The exception is state that a function does not carry",
   "Pass it explicitly",
-  "To hide the warnings",
 ];
 
 /** Returns the sentences of the sections, without those on what is not guaranteed. A row about options counts as one sentence. */

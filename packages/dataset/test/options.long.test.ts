@@ -16,6 +16,7 @@ import { storage } from "../src/tables/index.ts";
 import { znodeSink, znodeSource } from "../src/znodes/index.ts";
 import { openWithFolder } from "./open-with-folder.ts";
 import { playServer } from "./spark/played-server.ts";
+import { openWarehouse } from "./warehouse/open-warehouse.ts";
 
 const { tutti, directory } = await openWithFolder();
 const servers = await openTopics();
@@ -291,6 +292,11 @@ function otherCalls(): Calls {
       parallelize: [[1]],
       range: [1],
     }),
+    ...methodsOf("Catalog", () => openWarehouse().tutti.catalog, {
+      ...each("hasDatabase hasTable tables", () => ["default"]),
+      databases: [undefined],
+    }),
+    "Catalog.columns": (unknown) => (frame.createOrReplaceTempView("v"), tutti.catalog.columns("v", unknown)),
     "Spark.load": (unknown) => spark.load("orc", "rows", unknown),
   };
 }
@@ -314,8 +320,15 @@ test("every function with options reports an unknown option once", async () => {
     "ZnodeClient.watch",
     "ZnodeTransaction.set",
   ];
-  // Their objects hold values by column and required functions, not options.
-  const withoutOptions = ["Gaps.fill", "udaf", "sourceContract", "TableSource.open"];
+  // Their objects hold values by column, required functions or a batch, not options.
+  const withoutOptions = [
+    "Gaps.fill",
+    "udaf",
+    "sourceContract",
+    "TableSource.open",
+    "KafkaSink.write",
+    "ZnodeSink.write",
+  ];
   expect(await uncheckedOptions("dataset", calls, [...ofOtherPackages, ...withoutOptions])).toEqual([]);
 });
 

@@ -1,4 +1,4 @@
-import { AsyncLocalStorage } from "node:async_hooks";
+import type { AsyncLocalStorage } from "node:async_hooks";
 
 /** `docs/guide/warnings.md` gives their meanings. */
 export const warningCodes = [
@@ -64,7 +64,9 @@ export function currentWarningSink(): WarningSink | undefined {
 /** Sends the warnings of `work`, and of all that it starts, to `sink`. A process without sinks pays for no asynchronous context. */
 export function withWarningSink<T>(sink: WarningSink | undefined, work: () => T): T {
   if (sink === currentWarningSink()) return work();
-  return ((globalThis as Holder)[sinks] ??= new AsyncLocalStorage()).run(sink, work);
+  // An import would keep the protocols' cores out of browser bundles.
+  const hooks = process.getBuiltinModule("node:async_hooks");
+  return ((globalThis as Holder)[sinks] ??= new hooks.AsyncLocalStorage()).run(sink, work);
 }
 
 /** Lets the process emit each message again, for tests that share a process. */

@@ -1,4 +1,5 @@
 import { warnOnce } from "@tutti/stdx";
+import { routeWarnings } from "../../base/context-warnings.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { shorten } from "../../base/shorten.ts";
 import type { Name } from "../../plan/parse/commands/command-tree.ts";
@@ -38,7 +39,7 @@ export function createCatalog(session: FrameSession): Catalog {
         `catalog.${method} knows only temporary views, and no tables; use await catalog.${remedy}`,
       );
   };
-  return {
+  const catalog: Catalog = {
     hasTable: async (name, options) =>
       await hasTable(session, nameOf("hasTable", name), checkQueryOptions("hasTable", options)),
     async hasDatabase(given, options) {
@@ -70,6 +71,7 @@ export function createCatalog(session: FrameSession): Catalog {
     },
     dropTempView: (name) => sql.views.delete(name.toLowerCase()),
   };
+  return routeWarnings(catalog, () => session.host.warnings);
 }
 
 function nameOf(method: string, given: unknown): Name {

@@ -37,5 +37,5 @@ export function withDialectHint(error: unknown, read: SparkReading, environment:
     if (!(thrown instanceof SchemaUnknown)) return error;
   }
   const hint = `(the text ran in DuckDB's dialect, but is valid Spark SQL: use sparkSql or expr, or set sqlDialect: "spark" in createContext)`;
-  return new DatasetError(error.code, error.plainMessage.replace(/$/m, ` ${hint}`), { cause: error.cause });
+  return new DatasetError(error.code, error.plainMessage.replace(/$/m, ` ${hint}`), error);
 }

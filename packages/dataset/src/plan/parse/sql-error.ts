@@ -1,4 +1,4 @@
-import { DatasetError, type DatasetErrorCode } from "../../base/dataset-error.ts";
+import { DatasetError, type DatasetErrorCode, type DatasetErrorOptions } from "../../base/dataset-error.ts";
 
 /** A position in an SQL text. */
 export interface SqlPosition {
@@ -15,7 +15,12 @@ class PositionedError extends DatasetError {
 }
 
 /** Creates an error that ends with the line, the column and the line's text with a caret. */
-export function errorAt(code: DatasetErrorCode, message: string, { sql, at }: SqlPosition): DatasetError {
+export function errorAt(
+  code: DatasetErrorCode,
+  message: string,
+  { sql, at }: SqlPosition,
+  options?: DatasetErrorOptions,
+): DatasetError {
   const start = at === 0 ? 0 : sql.lastIndexOf("\n", at - 1) + 1;
   const lineEnd = sql.indexOf("\n", at);
   const end = lineEnd === -1 ? sql.length : lineEnd;
@@ -24,13 +29,17 @@ export function errorAt(code: DatasetErrorCode, message: string, { sql, at }: Sq
   const before = `${from > start ? "…" : ""}${sql.slice(from, at)}`;
   const excerpt = `${before}${sql.slice(at, to).trimEnd()}${to < end ? "…" : ""}`.replaceAll("\t", " ");
   const caret = `${" ".repeat(Array.from(before).length)}^`;
-  return new PositionedError(code, `${message} (line ${line}, column ${at - start + 1})\n${excerpt}\n${caret}`);
+  return new PositionedError(
+    code,
+    `${message} (line ${line}, column ${at - start + 1})\n${excerpt}\n${caret}`,
+    options,
+  );
 }
 
 /** Adds a position to an error of this package, unless it has one. */
 export function withPosition(thrown: unknown, position: SqlPosition): unknown {
   if (!(thrown instanceof DatasetError) || hasPosition(thrown)) return thrown;
-  return errorAt(thrown.code, thrown.plainMessage, position);
+  return errorAt(thrown.code, thrown.plainMessage, position, thrown);
 }
 
 /** True if the error shows a position in an SQL text. */
