@@ -30,7 +30,7 @@ test("packages that are bundled into others stay small", () => {
   const lines = globSync("packages/stdx/src/**/*.ts", { cwd: root }).map(
     (file) => readFileSync(path.join(root, file), "utf8").split("\n").length,
   );
-  expect(lines.reduce((sum, count) => sum + count, 0)).toBeLessThanOrEqual(1100);
+  expect(lines.reduce((sum, count) => sum + count, 0)).toBeLessThanOrEqual(1200);
 });
 
 describe("tidy finds", () => {

@@ -1,0 +1,27 @@
+import { mkdir, open } from "node:fs/promises";
+import { dirname, resolve, toNamespacedPath } from "node:path";
+
+/** Windows and some network file systems cannot sync a directory. Neither can a user who may not list it. */
+const unsupported: readonly unknown[] = ["EISDIR", "EPERM", "EINVAL", "ENOTSUP", "EACCES"];
+
+/** Makes the entries of a directory survive a power cut. Does nothing if the system cannot sync the directory. */
+export async function syncDirectory(directory: string): Promise<void> {
+  try {
+    const handle = await open(directory, "r");
+    await handle.sync().finally(() => handle.close());
+  } catch (thrown) {
+    if (!unsupported.includes((thrown as NodeJS.ErrnoException).code)) throw thrown;
+  }
+}
+
+/** Creates a directory and its parents. Syncs each directory that this call created into its parent. */
+export async function makeDirectoryDurably(directory: string, mode = 0o777): Promise<void> {
+  const first = await mkdir(directory, { recursive: true, mode });
+  if (first === undefined) return;
+  // On Windows, `first` may have the prefix of long paths.
+  const lengthOf = (name: string): number => toNamespacedPath(resolve(name)).length;
+  for (let child = resolve(directory); lengthOf(child) >= lengthOf(first); child = dirname(child)) {
+    await syncDirectory(dirname(child));
+    if (child === dirname(child)) return;
+  }
+}
