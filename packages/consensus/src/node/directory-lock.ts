@@ -1,4 +1,4 @@
-import { mkdir } from "node:fs/promises";
+import { makeDirectoryDurably } from "@tutti/stdx/files";
 import { ConsensusError } from "../consensus-error.ts";
 import type { DiskLock } from "../ports/disk.ts";
 import { findRivals, pause, type Rival } from "./find-rivals.ts";
@@ -20,7 +20,7 @@ const pollMs = 20;
  * 3. If several processes start at the same time, the smallest id wins.
  */
 export async function lockDirectory(directory: string): Promise<DiskLock> {
-  await mkdir(directory, { recursive: true });
+  await makeDirectoryDurably(directory);
   const claim = await makeClaim(directory);
   try {
     for (let waitedMs = 0; ; waitedMs += pollMs) {

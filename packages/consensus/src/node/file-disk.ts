@@ -1,6 +1,7 @@
 import { constants, fdatasync, write } from "node:fs";
-import { mkdir, open, readFile, readdir, rename, rm } from "node:fs/promises";
+import { open, readFile, readdir } from "node:fs/promises";
 import { join } from "node:path";
+import { makeDirectoryDurably, removeWithRetry, renameWithRetry, syncDirectory } from "@tutti/stdx/files";
 import type { Disk, DiskFile, DiskReader } from "../ports/disk.ts";
 import { lockDirectory } from "./directory-lock.ts";
 import { isClaimName } from "./owner-claim.ts";
@@ -67,12 +68,6 @@ async function openReader(path: string): Promise<DiskReader | undefined> {
 }
 
 /**
- * Errors of systems that cannot sync a directory. Windows refuses it with EPERM, because `FlushFileBuffers` needs a handle
- * for writing; its file system keeps names in a journal of its own. Some file systems of Unix answer EINVAL.
- */
-const noDirectorySync: ReadonlySet<string | undefined> = new Set(["EPERM", "EINVAL", "ENOTSUP"]);
-
-/**
  * Stores a replica in a directory of the file system. Creates the directory if needed.
  *
  * Each replica needs its own directory. A second replica is refused with `storage-in-use`, whether it is in this
@@ -101,7 +96,7 @@ export function createFileDisk(directory: string): Disk {
   const pathOf = (name: string): string => join(directory, name);
   return {
     list: async () => {
-      await mkdir(directory, { recursive: true });
+      await makeDirectoryDurably(directory);
       return (await readdir(directory)).filter((name) => !isClaimName(name));
     },
     read: async (name) => {
@@ -139,18 +134,9 @@ export function createFileDisk(directory: string): Disk {
         },
       };
     },
-    rename: (source, target) => rename(pathOf(source), pathOf(target)),
-    remove: (name) => rm(pathOf(name), { force: true }),
-    syncDirectory: async () => {
-      const handle = await open(directory, constants.O_RDONLY);
-      try {
-        await handle.sync().catch((thrown: NodeJS.ErrnoException) => {
-          if (!noDirectorySync.has(thrown.code)) throw thrown;
-        });
-      } finally {
-        await handle.close();
-      }
-    },
+    rename: (source, target) => renameWithRetry(pathOf(source), pathOf(target)),
+    remove: (name) => removeWithRetry(pathOf(name)),
+    syncDirectory: () => syncDirectory(directory),
     lock: () => lockDirectory(directory),
   };
 }

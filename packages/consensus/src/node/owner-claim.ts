@@ -1,7 +1,8 @@
 import { randomUUID } from "node:crypto";
-import { open, readFile, rename, rm, stat } from "node:fs/promises";
+import { open, readFile, rm, stat } from "node:fs/promises";
 import { hostname } from "node:os";
 import { join } from "node:path";
+import { renameWithRetry } from "@tutti/stdx/files";
 import { openLifeSocket } from "./life-socket.ts";
 
 /** Time between two heartbeats of an owner. */
@@ -74,7 +75,7 @@ export async function makeClaim(directory: string): Promise<Claim> {
   };
   try {
     await write(`${path}.new`, 0);
-    await rename(`${path}.new`, path);
+    await renameWithRetry(`${path}.new`, path);
   } catch (thrown) {
     await socket?.close();
     throw thrown;

@@ -1,7 +1,8 @@
 import { existsSync } from "node:fs";
 import { copyFile, mkdir, readdir, stat } from "node:fs/promises";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { formatAddress } from "@tutti/stdx";
+import { syncDirectory } from "@tutti/stdx/files";
 import { formatMembers } from "../core/configuration.ts";
 import { majority } from "../core/quorum.ts";
 import { formatZxid } from "../core/zxid.ts";
@@ -93,6 +94,7 @@ async function keepCopy(folder: string, copy: string): Promise<void> {
     await file.close();
   }
   await disk.syncDirectory();
+  await syncDirectory(dirname(copy));
 }
 
 /** Rejects root in the log of another user, whose server could not open the new files. */

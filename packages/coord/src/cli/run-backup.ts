@@ -1,7 +1,7 @@
-import { createFileDisk } from "@tutti/consensus";
-import { mkdir, readFile, rename, rm, writeFile } from "node:fs/promises";
+import { readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
+import { makeDirectoryDurably, renameWithRetry, syncDirectory } from "@tutti/stdx/files";
 import { CoordError } from "../coord-error.ts";
 import {
   decodeApacheSnapshot,
@@ -63,7 +63,7 @@ async function fetchState(admin: string, authorization: string, allowsStale: boo
 /** Writes a backup and reads it back, so that a file with the final name is complete. Returns its path. */
 async function store(directory: string, state: SnapshotState): Promise<string> {
   const folder = join(directory, "version-2");
-  await mkdir(folder, { recursive: true });
+  await makeDirectoryDurably(folder);
   const later = await findLaterFile(directory, state.lastZxid);
   if (later !== undefined)
     throw new CoordError(
@@ -75,11 +75,11 @@ async function store(directory: string, state: SnapshotState): Promise<string> {
   try {
     await writeFile(temporary, encodeApacheSnapshot(state), { flush: true });
     decodeApacheSnapshot(await readFile(temporary), state.lastZxid);
-    await rename(temporary, file);
+    await renameWithRetry(temporary, file);
   } finally {
     await rm(temporary, { force: true });
   }
-  await createFileDisk(folder).syncDirectory();
+  await syncDirectory(folder);
   return file;
 }
 

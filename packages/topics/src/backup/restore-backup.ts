@@ -1,6 +1,7 @@
 import { chmod, copyFile, stat } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { createFileDisk, seedStorage } from "@tutti/consensus";
+import { syncDirectory } from "@tutti/stdx/files";
 import { openJournal } from "../broker/open-broker.ts";
 import {
   backupDirectory,
@@ -82,7 +83,7 @@ export async function restoreBackup(backup: string, options: RestoreOptions): Pr
       await openMemberIdentity(store);
     }
     await store.removeDirectory(backupDirectory);
-    await createFileDisk(directory).syncDirectory();
+    await syncDirectory(directory);
     logger.warn(
       `new records reuse the offsets after ${new Date(manifest.startedAtMs).toISOString()}; reset streams and other readers that store a later position, or they skip records`,
     );

@@ -1,7 +1,7 @@
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
-import { createFileDisk } from "@tutti/consensus";
 import { formatAddress } from "@tutti/stdx";
+import { syncDirectory } from "@tutti/stdx/files";
 import { directoryOf, TopicTable } from "../broker/topic-table.ts";
 import { type StoredTopic, topicsIn } from "../broker/topic.ts";
 import { resolveLogger } from "../client/resolve-logger.ts";
@@ -124,7 +124,7 @@ export function writeBackup(cluster: Cluster, options: BackupOptions): Promise<B
     for (const [name, { id, partitionCount }] of topics) {
       for (let index = 0; index < partitionCount; index += 1) {
         const folder = `${directoryOf({ name, id })}/${index}`;
-        await createFileDisk(join(directory, folder)).syncDirectory();
+        await syncDirectory(join(directory, folder));
         for (const file of await readdir(join(directory, folder))) {
           if (signal?.aborted === true) throw abortedError(signal);
           report(`computing the checksum of ${folder}/${file}`);

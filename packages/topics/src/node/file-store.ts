@@ -1,6 +1,7 @@
-import { mkdir, readdir, readFile, rename, rm } from "node:fs/promises";
-import { dirname, join, relative } from "node:path";
+import { readdir, readFile } from "node:fs/promises";
+import { join } from "node:path";
 import { ConsensusError, createFileDisk } from "@tutti/consensus";
+import { makeDirectoryDurably, removeWithRetry, renameWithRetry, syncDirectory } from "@tutti/stdx/files";
 import type { LogDirectory, LogStore } from "../ports/log-files.ts";
 import { TopicsError } from "../topics-error.ts";
 import { DiskFile } from "./disk-file.ts";
@@ -25,14 +26,13 @@ function logDirectoryOf(directory: string, files: OpenFiles, space: DiskSpace): 
       }),
     rename(source, target) {
       const [from, to] = [join(directory, source), join(directory, target)];
-      return files.rename(from, to, () => space.guard(() => rename(from, to)));
+      return files.rename(from, to, () => space.guard(() => renameWithRetry(from, to)));
     },
     async remove(name) {
       await files.keepOpen(join(directory, name));
-      await rm(join(directory, name), { force: true });
+      await removeWithRetry(join(directory, name));
     },
-    // The disk of consensus knows which systems cannot do this.
-    sync: () => createFileDisk(directory).syncDirectory(),
+    sync: () => syncDirectory(directory),
   };
 }
 
@@ -44,7 +44,7 @@ export async function openFileStore(
   let lock;
   let space: DiskSpace;
   try {
-    await mkdir(directory, { recursive: true });
+    await makeDirectoryDurably(directory);
     space = new DiskSpace(directory, options);
     lock = await space.guard(async () => createFileDisk(directory).lock?.());
   } catch (thrown) {
@@ -63,16 +63,10 @@ export async function openFileStore(
     },
     openDirectory: async (path) => {
       const opened = join(directory, path);
-      const created = await space.guard(() => mkdir(opened, { recursive: true }));
-      if (created === undefined) return logDirectoryOf(opened, files, space);
-      // Each new directory is an entry of the one above it.
-      for (let child = opened; relative(directory, child) !== ""; child = dirname(child)) {
-        await createFileDisk(dirname(child)).syncDirectory();
-        if (child === created) break;
-      }
+      await space.guard(() => makeDirectoryDurably(opened));
       return logDirectoryOf(opened, files, space);
     },
-    removeDirectory: (path) => rm(join(directory, path), { recursive: true, force: true }),
+    removeDirectory: (path) => removeWithRetry(join(directory, path), { recursive: true }),
     release: async () => {
       await space.close();
       await lock?.release();

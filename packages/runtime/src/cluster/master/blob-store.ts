@@ -1,9 +1,9 @@
 import { createHash } from "node:crypto";
-import { mkdirSync } from "node:fs";
-import { open as openFile, readdir, readFile, rename, rm } from "node:fs/promises";
+import { open as openFile, readdir, readFile } from "node:fs/promises";
 import path from "node:path";
 import type { Session, Transaction } from "@tutti/coord";
 import type { Lease } from "@tutti/coord/recipes";
+import { makeDirectoryDurably, removeWithRetry, renameWithRetry, syncDirectory } from "@tutti/stdx/files";
 import { jobOf, type BlobName } from "../../core/master-state.ts";
 import { RuntimeError } from "../../runtime-error.ts";
 
@@ -123,10 +123,11 @@ function openBlobDirectory(directory: string): BlobStore {
         } finally {
           await file.close();
         }
-        await rename(aside, pathOf(name));
+        await renameWithRetry(aside, pathOf(name));
+        await syncDirectory(directory);
       }),
     get: (name) => guarded(`${name} cannot be read`, () => readFile(pathOf(name)).catch(unless("ENOENT"))),
-    remove: (name) => guarded(`${name} cannot be removed`, () => rm(pathOf(name), { force: true })),
+    remove: (name) => guarded(`${name} cannot be removed`, () => removeWithRetry(pathOf(name))),
     names: () =>
       guarded("files cannot be listed", async () => {
         return (await readdir(directory)).filter((name) => /^j\d+\.[0-9a-f]{64}$/.test(name));
@@ -135,9 +136,9 @@ function openBlobDirectory(directory: string): BlobStore {
 }
 
 /** Creates the directory for large blobs. Throws `invalid-argument` if that fails. */
-export function makeBlobDirectory(directory: string): void {
+export async function makeBlobDirectory(directory: string): Promise<void> {
   try {
-    mkdirSync(directory, { recursive: true, mode: 0o700 });
+    await makeDirectoryDurably(directory, 0o700);
   } catch (cause) {
     throw new RuntimeError("invalid-argument", `cannot create the blobDirectory ${directory}: ${String(cause)}`, {
       cause,

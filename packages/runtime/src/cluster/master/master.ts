@@ -143,7 +143,7 @@ async function openMaster(options: MasterOptions): Promise<ClusterMaster> {
   const listen = options.listen ?? (await defaultListenToward(peer, options, onEvent));
   checkBind(listen.host, options);
   speculationOf(options.speculation);
-  if (options.blobDirectory !== undefined) makeBlobDirectory(options.blobDirectory);
+  if (options.blobDirectory !== undefined) await makeBlobDirectory(options.blobDirectory);
   const eventLog = openEventLog(options.eventLog);
   let term: MasterTerm | undefined;
   const admission = createAdmission(options, (line) => onEvent(`warning: ${line}`));
