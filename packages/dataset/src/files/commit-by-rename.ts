@@ -8,6 +8,7 @@ import type { OutputCommitter, OutputPart } from "./output-committer.ts";
 import { uniqueName } from "./part-names.ts";
 import { joinPath } from "./paths/join-path.ts";
 import { existingSpelling } from "./paths/partition-name.ts";
+import { writeMarkerPrefix } from "./write-markers.ts";
 import path from "node:path";
 
 /** Marks a directory as complete. */
@@ -37,6 +38,8 @@ export function commitByRename(files: FileAccess): OutputCommitter {
             await markSuccess(files, output);
             return;
           }
+          if (mode === "append")
+            await (await files.openWrite(joinPath(directory, writeMarkerPrefix + randomUUID()))).close();
           await markSuccess(files, directory);
           await (exists ? replace(visible, directory, output) : publish(visible, directory, output));
         },

@@ -13,6 +13,7 @@ import { sinkLogName } from "./paths/sink-log.ts";
 import { isTableData } from "./paths/table-format.ts";
 import { pathIn, withListing } from "./with-listing.ts";
 import { withoutAliases } from "./without-aliases.ts";
+import { identifyWrites } from "./write-markers.ts";
 
 /** A file to read, with its status when it was found. */
 export interface FoundFile extends FileVersion {
@@ -20,10 +21,14 @@ export interface FoundFile extends FileVersion {
   readonly path: string;
   /** The values of the `name=value` directories below the path that was searched. */
   readonly partition: readonly PartitionValue[];
+  /** With `identifiesWrites`: the result of {@link identifyWrites}. Another id under the same name means new rows. */
+  readonly writeId?: string;
 }
 
 export type FindOptions = Partial<Pick<SelectOptions, "isRecursive" | "isRaw">> & {
   readonly signal?: AbortSignal | undefined;
+  /** True if files get their `writeId`. */
+  readonly identifiesWrites?: boolean;
 };
 
 /**
@@ -124,11 +129,18 @@ async function lastCommitOf(
 /** `root` is the directory that was listed. undefined: the path names a file. */
 async function searchOnce(
   pattern: string,
-  { isRecursive = false, isRaw = false, signal }: FindOptions,
+  { isRecursive = false, isRaw = false, identifiesWrites = false, signal }: FindOptions,
 ): Promise<Found & { readonly root?: Location }> {
   const place = locate(pattern, signal);
   const named = await place.files.look(place.path);
-  if (named?.kind === "file") return { files: [{ ...named, path: pattern, partition: [] }], skipped: [] };
+  if (named?.kind === "file") {
+    const one = [{ ...named, path: pattern, partition: [] }];
+    // Web servers list no directories.
+    return {
+      files: identifiesWrites && !/^https?:/i.test(pattern) ? await withWriteIds(place.files, one) : one,
+      skipped: [],
+    };
+  }
   const files = { ...place.files, list: listOnce(place.files, { readsPartitions: named !== undefined }) };
   const { directory, glob } =
     named?.kind === "directory" ? { directory: place.path, glob: undefined } : await expand(files, place.path);
@@ -145,7 +157,19 @@ async function searchOnce(
     const status = entry.status ?? (await files.look(pathIn(root, name)));
     if (status !== undefined) found.push({ ...status, path: nameOf(name), partition });
   }
-  return { files: found, skipped: selection.skipped.map(nameOf), root };
+  return {
+    files: identifiesWrites ? await withWriteIds(files, found) : found,
+    skipped: selection.skipped.map(nameOf),
+    root,
+  };
+}
+
+async function withWriteIds(files: FileAccess, found: readonly FoundFile[]): Promise<readonly FoundFile[]> {
+  const ids = await identifyWrites(
+    files,
+    found.map((file) => locate(file.path).path),
+  );
+  return found.map((file, index) => (ids[index] === undefined ? file : { ...file, writeId: ids[index] }));
 }
 
 async function checkLogs({ files, table, uncommitted }: Selection, root: Location): Promise<void> {

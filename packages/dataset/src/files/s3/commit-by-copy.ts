@@ -10,6 +10,7 @@ import { placesOf, uniqueName } from "../part-names.ts";
 import { ancestorsOf } from "../paths/listing.ts";
 import { existingSpelling } from "../paths/partition-name.ts";
 import type { SaveMode } from "../save-mode.ts";
+import { writeMarkerPrefix } from "../write-markers.ts";
 import {
   claimOf,
   claimOutput,
@@ -90,12 +91,14 @@ async function commit(files: ObjectStore, options: Commit): Promise<void> {
   let isCommitted = false;
   let withdraw: (() => void) | undefined;
   try {
-    const old = await filesOf(files, output);
+    const { old = [], markers = [] } = Object.groupBy(await filesOf(files, output), (name) =>
+      name.startsWith(writeMarkerPrefix) ? "markers" : "old",
+    );
     if (old.length > 0 && mode === "errorIfExists") throw outputExists(output);
     if (old.length === 0 || mode !== "ignore") {
       // Readers that do not know the claim see each copied part at once.
       withdraw = options.scope.changes.begin();
-      await publish(files, { ...options, old, claim, onCommit: () => (withdraw = undefined) });
+      await publish(files, { ...options, old, markers, claim, onCommit: () => (withdraw = undefined) });
       isCommitted = true;
       await settle(files, output, claim);
     }
@@ -120,13 +123,14 @@ async function commit(files: ObjectStore, options: Commit): Promise<void> {
 
 interface Publication extends Commit {
   readonly old: readonly string[];
+  readonly markers: readonly string[];
   readonly claim: OutputClaim;
   readonly onCommit: () => void;
 }
 
 async function publish(
   store: ObjectStore,
-  { output, mode, directory, parts, old, claim, scope, onCommit }: Publication,
+  { output, mode, directory, parts, old, markers, claim, scope, onCommit }: Publication,
 ): Promise<void> {
   const files = store.withSignal(scope.signal);
   const isReplaced = mode === "overwrite";
@@ -143,7 +147,14 @@ async function publish(
     .flatMap((part) => placesOf(part, inside))
     .map(({ from, to }) => ({ from, to: rename(placeOf(to)) }));
   const isWhole = old.length > 0;
-  await claim.change({ surplus: places.map(({ to }) => to), isWhole, lacksSuccess: isWhole && isReplaced });
+  const own = mode === "append" && !isWhole ? [writeMarkerPrefix + id] : [];
+  await claim.change({
+    surplus: [...own, ...places.map(({ to }) => to)],
+    isWhole,
+    lacksSuccess: isWhole && isReplaced,
+  });
+  if (!isWhole) await files.removeAll(markers.map((name) => `${output}/${name}`));
+  for (const name of own) await (await files.openWrite(`${output}/${name}`)).close();
   // Other programs wait for it.
   if (isReplaced) await files.removeAll([`${output}/${successName}`]);
   await files.copyAll(
@@ -151,7 +162,7 @@ async function publish(
     claim,
   );
   throwIfAborted(scope.signal);
-  await claim.change({ surplus: isReplaced ? old : [], isWhole: true, lacksSuccess: true });
+  await claim.change({ surplus: isReplaced && isWhole ? [...old, ...markers] : [], isWhole: true, lacksSuccess: true });
   onCommit();
   if (isFile) await store.removeAll([output]);
 }

@@ -1,0 +1,57 @@
+import path from "node:path";
+import { inParallel } from "@tutti/stdx";
+import { DatasetError } from "../base/dataset-error.ts";
+import type { FileAccess } from "./file-access.ts";
+import { parsePartitionName } from "./paths/partition-name.ts";
+
+// Markers are empty files, so that a program that joins all files of an output gets only its rows.
+
+/**
+ * Starts the name of the marker of an append that has created its output. Only that append's files have names such as
+ * `part-00000.json`, which a later one can use again. So an output has at most one.
+ */
+export const writeMarkerPrefix = "_tutti_write_";
+
+type Lister = Pick<FileAccess, "list">;
+
+/**
+ * Returns for each file the id of the append that wrote it. undefined: its name is unique by itself, or it comes from another
+ * mode, another program or a release without markers.
+ */
+export function identifyWrites(files: Lister, names: readonly string[]): Promise<readonly (string | undefined)[]> {
+  const idsIn = markerReader(files, writeMarkerPrefix);
+  return inParallel(names, async (name) => {
+    if (!/^part(-\d+){1,2}(\.|$)/.test(path.basename(name))) return undefined;
+    for (const output of outputsOf(name)) {
+      // Old markers stay in a bucket that denies their removal.
+      const ids = await idsIn(output);
+      if (ids.length > 0) return ids.toSorted().join();
+    }
+    return undefined;
+  });
+}
+
+/** Returns the directories that may be the output of a file: its own, and those of which that is a partition. */
+function outputsOf(name: string): readonly string[] {
+  const parent = path.dirname(name);
+  return parsePartitionName(path.basename(parent)) === undefined ? [parent] : [parent, ...outputsOf(parent)];
+}
+
+/** Returns a function that gives the ids of the markers in a directory, and lists each directory once. */
+function markerReader(files: Lister, prefix: string): (directory: string) => Promise<readonly string[]> {
+  const known = new Map<string, Promise<readonly string[]>>();
+  const read = async (directory: string): Promise<readonly string[]> => {
+    const entries = await files.list(directory).catch((thrown: unknown) => {
+      // Rights may be limited to the file or the partition that the caller named.
+      if (thrown instanceof DatasetError && (thrown.code === "not-found" || /denied|\b403\b/i.test(thrown.message)))
+        return [];
+      throw thrown;
+    });
+    return entries.flatMap(({ name }) => (name.startsWith(prefix) ? [name.slice(prefix.length)] : []));
+  };
+  return (directory) => {
+    const ids = known.get(directory) ?? read(directory);
+    known.set(directory, ids);
+    return ids;
+  };
+}
