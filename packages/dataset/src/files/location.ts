@@ -1,5 +1,7 @@
 import path from "node:path";
 import { AsyncLocalStorage } from "node:async_hooks";
+import { existsSync } from "node:fs";
+import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import { shorten } from "../base/shorten.ts";
 import { commitByRename } from "./commit-by-rename.ts";
@@ -59,17 +61,17 @@ export function withLocator<T>(locator: Locator | undefined, work: () => T): T {
  * escapes. On Windows, `file:///C:/x` is `C:/x`. `signal` ends the retries of a remote store.
  */
 export function locate(name: string, signal?: AbortSignal): Location {
-  if (typeof name !== "string" || name === "") {
-    throw new DatasetError("invalid-argument", `a path must be a non-empty string, got ${shorten(name)}`);
-  }
+  checkPath(name);
   const elsewhere = locators.getStore()?.(name, signal);
   if (elsewhere !== undefined) return elsewhere;
   const [, scheme, rest = ""] = /^([a-z][a-z0-9+.-]+):\/\/(.*)$/is.exec(withAuthority(name)) ?? [];
   if (scheme === undefined) return { ...local, path: name, nameOf: (other) => other };
   if (scheme.toLowerCase() === "file" && rest.startsWith("/")) {
     if (process.platform === "win32" && /^\/[a-z]:/i.test(rest)) {
+      warnOfEscapes(rest.slice(1));
       return { ...local, path: rest.slice(1), nameOf: (other) => `${scheme}:///${other.replaceAll("\\", "/")}` };
     }
+    warnOfEscapes(rest);
     return { ...local, path: rest, nameOf: (other) => `${scheme}://${other}` };
   }
   const store = remote[scheme.toLowerCase()];
@@ -84,6 +86,22 @@ export function locate(name: string, signal?: AbortSignal): Location {
   throw new DatasetError(
     "invalid-argument",
     `a path must be local, or a URL that starts with file:///, s3://, hdfs://, webhdfs://, swebhdfs://, http:// or https://, got ${shorten(name)}`,
+  );
+}
+
+export function checkPath(name: unknown): void {
+  if (typeof name === "string" && name !== "") return;
+  const got = name instanceof URL ? "a URL; pass fileURLToPath(url), or url.href for a remote file" : shorten(name);
+  throw new DatasetError("invalid-argument", `a path must be a non-empty string, got ${got}`);
+}
+
+/** Node.js escapes its file URLs. Escapes in the names of partitions and of staged files are meant literally. */
+function warnOfEscapes(name: string): void {
+  const [escaped] = /^.*?\/(?!\.[^/]*[\da-f]{8}-)[^/=]*%[\dA-F]{2}[^/=]*(?=\/|$)/s.exec(name) ?? [];
+  if (escaped === undefined || existsSync(escaped)) return;
+  warnOnce(
+    "TUTTI_LIKELY_MISTAKE",
+    `percent escapes in a file: URL are not decoded, and ${escaped} does not exist; for a URL of Node.js, pass fileURLToPath(url)`,
   );
 }
 

@@ -1,5 +1,6 @@
 import type { Readable } from "node:stream";
 import { warnOnce } from "@tutti/stdx";
+import { checkPath } from "../../files/location.ts";
 import { reportingAbort } from "../../base/aborted.ts";
 import { checkCount } from "../../base/check-argument.ts";
 import { routeWarnings } from "../../base/context-warnings.ts";
@@ -243,6 +244,7 @@ async function writeFrame(
   directory: string,
   options: WriteOptions,
 ): Promise<WrittenFrame> {
+  checkPath(directory);
   checkNames(`write.${format}`, options);
   checkWriteValues(`write.${format}`, format, options);
   if (options.singleFile === true && (state.partitionBy.length > 0 || state.mode === "append")) {
