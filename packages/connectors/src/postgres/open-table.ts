@@ -13,7 +13,7 @@ import { warnOnce } from "@tutti/stdx";
 import { taskFunction } from "../shared/task-function.ts";
 import { columnsOf, columnsOfRelation, findRelation, type Relation, type ServerColumn } from "./catalog.ts";
 import { convertedTypeOf, convertedValueSql, csvValueSql, dataTypeOf } from "./column-types.ts";
-import { explain } from "./explain.ts";
+import { explain, hasVolatileOutput } from "./explain.ts";
 import { filterSql } from "./filter-sql.ts";
 import type { CheckedOptions } from "./postgres-options.ts";
 import { QuerySnapshot } from "./query-snapshot.ts";
@@ -160,7 +160,19 @@ async function rangesOf(
   { rows, count }: { readonly rows: string; readonly count: number },
 ): Promise<readonly string[]> {
   const { partitionColumn: column } = options;
-  if (column !== undefined) return await valueRanges(session, { column, rows }, count);
+  if (column !== undefined) {
+    // Each split runs the query again, so a row with a volatile value could be in several ranges, or in none.
+    const isVolatile = await hasVolatileOutput(
+      session,
+      await explain(session, `SELECT ${quoted(column)} FROM ${rows}`),
+    );
+    if (!isVolatile) return await valueRanges(session, { column, rows }, count);
+    warnOnce(
+      "TUTTI_IGNORED_OPTION",
+      `${options.name} has one split, because partitionColumn ${JSON.stringify(column)} may depend on a volatile function or the clock`,
+    );
+    return ["true"];
+  }
   if (relation?.isReadable === true && "rpm".includes(relation.kind)) return await pageRanges(session, relation, count);
   if (options.splitCount !== undefined)
     warnOnce(

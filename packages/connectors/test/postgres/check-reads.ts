@@ -60,6 +60,11 @@ export async function checkReads({
       deepStrictEqual([await frame.count(), await frame.distinct().count()], [200_000, 200_000]);
     }
   });
+  await check("a random partitionColumn gives each row once, also if the query does not select it", async () => {
+    const query = "SELECT id, floor(random() * 4)::int AS bucket FROM generate_series(1, 2000) id";
+    const ids = read({ query, partitionColumn: "bucket", splitCount: 4 }).select("id");
+    deepStrictEqual([await ids.count(), await ids.distinct().count()], [2000, 2000]);
+  });
   await check("names are quoted, and strings stay values", async () => {
     const text = "'); DROP TABLE numbers; -- $1 \\";
     psql(
