@@ -73,7 +73,7 @@ export async function planOfTableStream(session: FrameSession, name: string, sco
         }),
       );
     return leafOf(
-      perQuery(() => fileSource({ path: job.warehouse.resolve(table.location), read })),
+      perQuery(() => fileSource({ path: job.warehouse.resolve(table.location), read, isTable: true })),
       key,
     );
   });
@@ -121,8 +121,7 @@ async function fileTableSink(session: FrameSession, target: Target, mode: Output
       const { batches } = await warehouse.transact((catalog) => currentTable(catalog, target), QueryScope.root());
       report = query?.reportLastBatch;
       report?.(batches?.[id] ?? -1, target.key);
-      if (mode === "append" && Object.keys(batches ?? {}).some((one) => one !== id))
-        query?.reportOtherQuery?.(target.key);
+      if (Object.keys(batches ?? {}).some((one) => one !== id)) query?.reportOtherQuery?.(target.key);
       queryId = id;
     },
     async write({ batch, rows, signal }) {

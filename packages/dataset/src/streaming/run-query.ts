@@ -5,6 +5,7 @@ import { asMaybeApplied } from "../base/dataset-error.ts";
 import { type ActiveStreams, streamLabel } from "../frame/session/active-streams.ts";
 import { clusterReporter } from "./report-to-cluster.ts";
 import { BatchSequence, type SequenceParts } from "./batch-sequence.ts";
+import { storePlaces } from "./checkpoint/source-places.ts";
 import { QueryStop } from "./query-stop.ts";
 import { openSinks } from "./sinks/open-sinks.ts";
 import { shownNameOf } from "./stream-leaves.ts";
@@ -178,6 +179,7 @@ class RunningQuery {
     this.#batches.skippedCount += opened.skippedCount;
     this.#batches.outputBatches = opened.outputBatches;
     for (const { source, records } of sources) await source.open?.(records, outputs);
+    if (this.#options.checkpoint !== undefined) await storePlaces(this.#options.checkpoint, sources);
     await this.#batches.forgetFinished();
     await this.#trigger()?.open?.();
   }

@@ -192,7 +192,7 @@ async function openCheckpoint(
   try {
     const log = await openBatchLog(checkpoint, { id: randomUUID(), sources: sources.map(({ name }) => name) }, lease);
     const { owner, end } = log;
-    checkSources(checkpoint, owner, sources);
+    await checkSources(checkpoint, log, sources);
     const hasLegacyState = end !== undefined && end.layouts === undefined && Object.keys(end.state).length > 0;
     if (hasLegacyState) checkLegacyState(checkpoint, owner, { plan, sources });
     if (end !== undefined)

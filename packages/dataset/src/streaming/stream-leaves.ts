@@ -11,6 +11,8 @@ export interface StreamLeaf {
   readonly schema: Schema;
   /** Describes the source in a checkpoint. */
   readonly name: string;
+  /** The path with which the name ends. undefined: the program has not given the source by a path. */
+  readonly path?: string;
 }
 
 /** The name of all sources that a program passes to `from`. */

@@ -218,7 +218,8 @@ function readerFor(session: FrameSession, schema: Schema | undefined): StreamRea
         fileSource({ ...limits, path: directory, isRaw: options["rawFiles"] === true, read, salvage }),
       );
       if (scan.kind === "scan") sourceDescriptions.set(source, { kind: "files", scan, ...limits });
-      return frameOf(source, `${format} files of ${directory}`, columns);
+      const name = `${format} files of ${directory}`;
+      return createFrame<F>(session, streamPlan(session, { source, name, path: directory, schema: columns }));
     };
   const reader = {
     schema: ({ schema: columns }: Struct<unknown>) => readerFor(session, columns),

@@ -14,6 +14,11 @@ export interface StreamSource<Offset = unknown> {
   readonly location?: string | readonly string[];
   /** True if no more rows will follow. A query ends when all its sources have ended. Default: false. */
   readonly isEnded?: boolean;
+  /**
+   * True if a stored offset belongs to this source. A query asks before `open` if its checkpoint names another source, as after a table
+   * has moved. Default: false.
+   */
+  ownsOffset?(offset: unknown): Promise<boolean>;
   /** Fixes where a new query starts. `writeTo` waits for it, so that the query gets all rows that arrive afterwards. */
   prepare?(): Promise<void>;
   /**

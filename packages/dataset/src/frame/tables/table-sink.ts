@@ -29,7 +29,7 @@ export interface TableSink<Part = unknown, Result = WrittenTableFile> {
    * undefined: the table has no batch of this stream.
    */
   lastBatch?(queryId: string): number | undefined | Promise<number | undefined>;
-  /** True if the table has a batch of any stream. A new stream that appends then warns, because it may have lost its checkpoint. */
+  /** True if the table has a batch of any stream. A new stream then warns, because it may have lost its checkpoint. */
   hasBatches?(): boolean | Promise<boolean>;
   /**
    * Prepares a write on the driver. It must throw if it does not support the mode or `partitionBy`.

@@ -26,7 +26,7 @@ export interface TableSource<Part = unknown> {
 /** The rows that are added to a table over time. Offsets have the rules of a `StreamSource`. Spark: `MicroBatchStream`. */
 export interface TableStream<Offset = unknown> extends Pick<
   StreamSource<Offset>,
-  "prepare" | "latest" | "freeze" | "backlog" | "lag"
+  "ownsOffset" | "prepare" | "latest" | "freeze" | "backlog" | "lag"
 > {
   /** Returns a source with the rows after one offset, up to and including another. They must be the same after a restart. */
   read(after: Offset | undefined, upTo: Offset): Promise<AnyTableSource>;

@@ -2,14 +2,26 @@ import { DatasetError } from "../../base/dataset-error.ts";
 import { typeText, type Schema } from "../../plan/data-type.ts";
 import type { StreamLeaf } from "../stream-leaves.ts";
 import { walkStream, type StreamPlan } from "../stream-plan.ts";
-import type { CheckpointOwner } from "./batch-log.ts";
+import type { BatchLog, CheckpointOwner } from "./batch-log.ts";
+import { placeOf, readPlaces } from "./source-places.ts";
 
-/** Throws `schema-mismatch` unless the offsets of a checkpoint belong to these sources. Their columns may differ. */
-export function checkSources(checkpoint: string, owner: CheckpointOwner, sources: readonly StreamLeaf[]): void {
+/** Throws `schema-mismatch` unless the offsets of a checkpoint belong to these sources. They may have moved, and their columns may differ. */
+export async function checkSources(
+  checkpoint: string,
+  log: BatchLog & { readonly owner: CheckpointOwner },
+  sources: readonly StreamLeaf[],
+): Promise<void> {
+  const { owner } = log;
   const stored = owner.sources ?? legacySources(owner.state ?? "");
   const plain = (name: string = ""): string => name.replace(/[/\\]+$/, "");
   const names = sources.map(({ name }) => name);
-  if (stored.length === names.length && names.every((name, index) => plain(stored[index]) === plain(name))) return;
+  const isSame = async (leaf: StreamLeaf, index: number): Promise<boolean> => {
+    if (plain(stored[index]) === plain(leaf.name)) return true;
+    if (leaf.path !== undefined) return (await readPlaces(checkpoint))[index] === placeOf(leaf, checkpoint);
+    const offset = log.started(log.startedBatch)?.offsets[index] ?? undefined;
+    return offset !== undefined && (await leaf.source.ownsOffset?.(offset)) === true;
+  };
+  if (stored.length === names.length && (await Promise.all(sources.map(isSame))).every(Boolean)) return;
   throw new DatasetError(
     "schema-mismatch",
     `checkpoint ${checkpoint} belongs to a query on ${stored.join(" and ")}, but this query reads ${names.join(" and ")}; use another checkpoint directory`,

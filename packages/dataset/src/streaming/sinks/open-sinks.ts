@@ -46,7 +46,7 @@ export async function openSinks(
       if (query.startedBatch === -1 && query.isReplayable)
         warnOnce(
           "TUTTI_REPEATED_DATA",
-          `another stream has written ${output}; if this one has lost its checkpoint, it may repeat those rows: restore the checkpoint, or write to a new output`,
+          `another stream has written ${output}; if this one has lost its checkpoint, it may repeat those rows, or replace them with totals that start anew: restore the checkpoint, or write to a new output`,
         );
     };
     await sink.open?.(id, { ...query, reportLastBatch, reportOtherQuery });

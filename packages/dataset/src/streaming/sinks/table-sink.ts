@@ -16,8 +16,7 @@ export function tableStreamSink(sink: AnyTableSink, outputMode: OutputMode): Str
       const lastBatch = (await callStore(sink, () => sink.lastBatch?.(id))) ?? -1;
       report = sink.lastBatch === undefined ? undefined : query?.reportLastBatch;
       report?.(Number(lastBatch), sink.name);
-      const addsRows = mode === "append" && sink.isUpsert !== true;
-      if (addsRows && lastBatch === -1 && (await callStore(sink, () => sink.hasBatches?.())) === true)
+      if (lastBatch === -1 && (await callStore(sink, () => sink.hasBatches?.())) === true)
         query?.reportOtherQuery?.(sink.name);
       queryId = id;
     },

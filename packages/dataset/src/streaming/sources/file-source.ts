@@ -2,11 +2,13 @@ import { setTimeout as delay } from "node:timers/promises";
 import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { findFiles, findRoot, type FoundFile } from "../../files/find-files.ts";
+import { versionKey } from "../../files/file-version.ts";
 import { isRemote, locate } from "../../files/location.ts";
 import { fileLocation, isWithin } from "../file-location.ts";
 import type { StreamSource } from "../../frame/streams/stream-source.ts";
-import { FoundFiles } from "./found-files.ts";
-import { readFiles, type FileReading } from "./read-files.ts";
+import { checkReadFiles, describeBatch, isLaterWrite, type ListedFiles } from "./file-changes.ts";
+import { FoundFiles, type KnownFile } from "./found-files.ts";
+import { readFiles, skipMissing, type FileReading } from "./read-files.ts";
 
 /** The number of files that have been read. Files have positions in the order in which they were found. */
 type FileOffset = number;
@@ -19,6 +21,8 @@ export interface FileSourceParts extends FileReading {
   readonly bytesPerBatch?: number | undefined;
   /** True if the logs of tables are ignored. Default: false. */
   readonly isRaw?: boolean;
+  /** True if the path comes from a catalog, so that the checkpoint cannot compare it. Default: false. */
+  readonly isTable?: boolean;
 }
 
 const defaultLimits = { files: 1_000, bytes: 256 * 1024 * 1024 } as const;
@@ -28,13 +32,14 @@ const lookMs = 500;
 
 /**
  * Reads new files of a directory. A file must be complete when it appears, so move it there after writing. Changes of a known
- * file are ignored. The source remembers a file until it finds it removed.
+ * file cause a warning, unless a later append has reused its name. The source remembers a file until it finds it removed.
  */
 export function fileSource(parts: FileSourceParts): StreamSource<FileOffset> {
-  const { path, filesPerBatch, bytesPerBatch, isRaw = false } = parts;
-  const found = new FoundFiles();
-  /** The sizes and times of the last listing. */
-  let versions = new Map<string, Pick<FoundFile, "bytes" | "modifiedMs">>();
+  const { path, filesPerBatch, bytesPerBatch, isRaw = false, isTable = false } = parts;
+  const found = new FoundFiles(path, { isTable });
+  let lastListed: ListedFiles = new Map();
+  /** The version in which this run has last compared each file. */
+  const checked = new WeakMap<KnownFile, string | undefined>();
   let ownOutputs: readonly string[] = [];
   /** Files before this position are never read again. */
   let forgotten = 0;
@@ -49,7 +54,7 @@ export function fileSource(parts: FileSourceParts): StreamSource<FileOffset> {
     // A partition can be removed while it is listed.
     for (let attempt = 0; attempt < 2; attempt += 1) {
       try {
-        return await findFiles(path, { isRaw });
+        return await findFiles(path, { isRaw, identifiesWrites: true });
       } catch (thrown) {
         if (!(thrown instanceof DatasetError) || thrown.code !== "not-found") throw thrown;
         // A directory of an object store exists only while it has files.
@@ -66,36 +71,35 @@ export function fileSource(parts: FileSourceParts): StreamSource<FileOffset> {
     const near = ownOutputs.filter((output) => isWithin(fileLocation(baseOf(path)), output));
     return listed.filter((file) => !near.some((output) => isWithin(output, fileLocation(file.path))));
   };
+  const isNew = (file: KnownFile): boolean => {
+    const known = found.get(file.path);
+    return known === undefined || isLaterWrite(known, file);
+  };
   const look = async (): Promise<void> => {
     const startedMs = performance.now();
     const listed = await list();
     hasLooked = true;
     if (listed === undefined) return;
     const present = withoutOutputs(listed);
-    const before = versions;
-    versions = new Map(present.map(({ path: name, bytes, modifiedMs }) => [name, { bytes, modifiedMs }]));
-    const changed = present.find(({ path: name, bytes, modifiedMs }) => {
-      const old = before.get(name);
-      return old !== undefined && (old.bytes !== bytes || old.modifiedMs !== modifiedMs);
-    });
-    if (changed !== undefined)
-      warnOnce(
-        "TUTTI_DROPPED_DATA",
-        `${changed.path} has changed, but a stream reads each name once; use a new name, or tail() for a growing file`,
-      );
-    await found.forgetRemoved(forgotten, (name) => versions.has(name));
-    const news = present.filter((file) => !found.has(file.path));
-    await found.add(news.sort((left, right) => left.modifiedMs - right.modifiedMs).map((file) => file.path));
+    lastListed = new Map(present.map((file) => [file.path, { ...knownFileOf(file), bytes: file.bytes }]));
+    await found.forgetRemoved(forgotten, (name) => lastListed.has(name));
+    const touched = found
+      .slice(0, forgotten)
+      .filter((file) => checked.get(file) !== lastListed.get(file.path)?.version);
+    await found.update(await checkReadFiles(touched, lastListed));
+    for (const file of touched) checked.set(file, lastListed.get(file.path)?.version);
+    const news = present.filter((file) => isNew(knownFileOf(file)));
+    await found.add(news.sort((left, right) => left.modifiedMs - right.modifiedMs).map(knownFileOf));
     listingMs = performance.now() - startedMs;
   };
   /** Returns the number of files in the next batch. It has at least one. */
   const batchSize = (after: number): number => {
-    const names = found.slice(after, after + (filesPerBatch ?? defaultLimits.files));
+    const files = found.slice(after, after + (filesPerBatch ?? defaultLimits.files));
     let bytes = 0;
-    const tooMany = names.findIndex(
-      (name) => (bytes += versions.get(name)?.bytes ?? 0) > (bytesPerBatch ?? defaultLimits.bytes),
+    const tooMany = files.findIndex(
+      (file) => (bytes += lastListed.get(file.path)?.bytes ?? 0) > (bytesPerBatch ?? defaultLimits.bytes),
     );
-    return Math.max(1, tooMany === -1 ? names.length : tooMany);
+    return Math.max(1, tooMany === -1 ? files.length : tooMany);
   };
   return {
     isReplayable: true,
@@ -109,9 +113,15 @@ export function fileSource(parts: FileSourceParts): StreamSource<FileOffset> {
       return found.count > after ? after + batchSize(after) : undefined;
     },
     async read(after = 0, upTo, batch) {
-      const names = found.slice(after, upTo);
+      const files = await describeBatch(found.slice(after, upTo), lastListed);
+      for (const [known, file] of files) if (file === null) skipMissing(known.path, { ...parts, batch });
+      const names = [...files.values()].flatMap((file) => file?.path ?? []);
       const basePath = names.some((name) => name.includes("=")) ? (root ??= await findRoot(path)) : undefined;
-      return batch === undefined ? parts.read(names, basePath) : await readFiles(names, { ...parts, basePath, batch });
+      const rows =
+        batch === undefined ? parts.read(names, basePath) : await readFiles(names, { ...parts, basePath, batch });
+      // A file that has failed its batch is not described yet, so that its repair does not count as a change.
+      await found.update(files);
+      return rows;
     },
     backlog: (after) => ({ lag: found.count - after, order: hasOwnLimit ? undefined : "none" }),
     async lag(after = 0) {
@@ -119,7 +129,7 @@ export function fileSource(parts: FileSourceParts): StreamSource<FileOffset> {
       // The files of earlier runs are unknown until the source is open.
       return found.count < after
         ? undefined
-        : found.count - after + listed.filter((file) => !found.has(file.path)).length;
+        : found.count - after + listed.filter((file) => isNew(knownFileOf(file))).length;
     },
     async changed(signal) {
       await delay(Math.max(lookMs, 4 * listingMs), undefined, { signal }).catch(() => undefined);
@@ -132,6 +142,10 @@ export function fileSource(parts: FileSourceParts): StreamSource<FileOffset> {
       forgotten = upTo;
     },
   };
+}
+
+function knownFileOf(file: FoundFile): KnownFile {
+  return { path: file.path, version: versionKey(file), writeId: file.writeId };
 }
 
 function isGlob(path: string): boolean {

@@ -1,27 +1,54 @@
+import { DatasetError } from "../../base/dataset-error.ts";
 import { entryName, locate } from "../../files/location.ts";
 import { missingAmong } from "../../files/missing-files.ts";
 import { readWhole } from "../../files/read-file.ts";
 import { syncDirectory } from "../../files/sync-files.ts";
+import type { FileContent } from "./file-content.ts";
+import { movedName, nameInTable } from "./moved-name.ts";
 
-/** Files that were found together, and the position of the first one. null: the file was read, and has been removed since. */
-interface FileGroup {
-  readonly first: number;
-  readonly files: readonly (string | null)[];
-  /** Name of the record in the checkpoint: `first`, and after a dot the number of removed files. */
-  readonly record: string;
+/** A file that a stream has found. Checkpoints store it. */
+export interface KnownFile {
+  readonly path: string;
+  /** The `versionKey` of the file. undefined: it comes from a record of format 1. */
+  readonly version?: string | undefined;
+  /** The append that wrote the file. undefined: it has no marker. */
+  readonly writeId?: string | undefined;
+  /** undefined: the file has not been read, or comes from a record of format 1. */
+  readonly content?: FileContent;
 }
 
-/** Maximum number of files in a record, which is written again when one of them is removed. */
+/** New descriptions of known files. null: the file is forgotten. */
+export type FileUpdates = ReadonlyMap<KnownFile, KnownFile | null>;
+
+/** Files that were found together, and the position of the first one. null: the file is forgotten. */
+interface FileGroup {
+  readonly first: number;
+  /** Grows with each update. The record with the highest revision counts. */
+  readonly revision: number;
+  readonly files: readonly (KnownFile | null)[];
+}
+
+/** Format 1 is a list of paths. Format 2 also has the path of their source, so that they can follow it when it moves. */
+type StoredGroup = (string | null)[] | (Pick<FileGroup, "files"> & { readonly format: 2; readonly source: string });
+
+/** Maximum number of files in a record, which is written again when one of them is read or removed. */
 const groupFilesMax = 1_000;
 
 /** The files of a stream in the order in which they were found. The list is stored, so that positions stay the same after a restart. */
 export class FoundFiles {
+  readonly #source: string;
+  readonly #isTable: boolean;
   /** The directory of the records. undefined: the query has no checkpoint. */
   #records: string | undefined;
   readonly #groups: Map<number, FileGroup> = new Map();
-  readonly #names: Set<string> = new Set();
+  readonly #latest: Map<string, KnownFile> = new Map();
   /** The position after the last file. */
   count = 0;
+
+  constructor(source: string, { isTable }: { readonly isTable: boolean }) {
+    this.#source = source;
+    this.#isTable = isTable;
+  }
 
   async open(records: string | undefined): Promise<void> {
     this.#records = records;
@@ -29,79 +56,118 @@ export class FoundFiles {
     const { files, path } = locate(records);
     await files.makeDirectory(path);
     await syncDirectory(entryName(records, ".."));
-    const stored = (await files.list(path)).flatMap(({ name }) => {
-      const [, first, removed = "0"] = /^(\d+)(?:\.(\d+))?$/.exec(name) ?? [];
-      return first === undefined ? [] : [{ name, first: Number(first), removed: Number(removed) }];
+    const stored = (await files.list(path)).flatMap(({ name }): FileGroup[] => {
+      const [, first, revision = "0"] = /^(\d+)(?:\.(\d+))?$/.exec(name) ?? [];
+      return first === undefined ? [] : [{ first: Number(first), revision: Number(revision), files: [] }];
     });
-    stored.sort((left, right) => left.first - right.first || right.removed - left.removed);
-    for (const { name, first } of stored) {
-      if (this.#groups.has(first)) await this.#remove(name);
-      else this.#set({ first, record: name, files: await this.#read(name) });
+    stored.sort((left, right) => left.first - right.first || right.revision - left.revision);
+    for (const group of stored) {
+      if (this.#groups.has(group.first)) await this.#remove(group);
+      else await this.#load(group);
     }
   }
 
-  has(name: string): boolean {
-    return this.#names.has(name);
+  /** Returns the latest file with a path. */
+  get(path: string): KnownFile | undefined {
+    return this.#latest.get(path);
   }
 
-  /** Returns the names of the files at the positions [start, end). */
-  slice(start: number, end: number): readonly string[] {
+  /** Returns the files at the positions [start, end). */
+  slice(start: number, end: number): readonly KnownFile[] {
     return [...this.#groups.values()]
       .flatMap(({ first, files }) => files.slice(Math.max(0, start - first), Math.max(0, end - first)))
-      .filter((name) => name !== null);
+      .filter((file) => file !== null);
   }
 
-  async add(names: readonly string[]): Promise<void> {
-    for (let rest = names; rest.length > 0; rest = rest.filter((name) => !this.has(name))) {
-      const group = { first: this.count, record: String(this.count), files: rest.slice(0, groupFilesMax) };
+  async add(files: readonly KnownFile[]): Promise<void> {
+    const isNew = ({ path, writeId }: KnownFile): boolean =>
+      !this.#latest.has(path) || this.get(path)?.writeId !== writeId;
+    for (let rest = files; rest.length > 0; rest = rest.filter(isNew)) {
+      const group = { first: this.count, revision: 0, files: rest.slice(0, groupFilesMax) };
       // A process that has just been replaced may have stored this record.
-      this.#set((await this.#write(group)) ? group : { ...group, files: await this.#read(group.record) });
+      if (await this.#write(group)) this.#append(group);
+      else await this.#load(group);
     }
   }
 
-  /** Forgets the files before a position that are gone, so that their names can be delivered again. */
-  async forgetRemoved(end: number, isListed: (name: string) => boolean): Promise<void> {
+  /** Forgets the files before a position that are removed or superseded, so that their names can be delivered again. */
+  async forgetRemoved(end: number, isListed: (path: string) => boolean): Promise<void> {
+    const files = this.slice(0, end);
     // A file can leave the listing for a while without being removed, if a glob's other matches change.
-    const missing = new Set(await missingAmong(this.slice(0, end).filter((name) => !isListed(name))));
-    for (const { first, files: before, record } of [...this.#groups.values()]) {
-      const files = before.map((name) => (name === null || !missing.has(name) ? name : null));
-      const gone = before.filter((name, index): name is string => name !== files[index]);
-      const removedCount = files.filter((name) => name === null).length;
+    const missing = new Set(await missingAmong(files.map(({ path }) => path).filter((path) => !isListed(path))));
+    const gone = files.filter((file) => missing.has(file.path) || this.get(file.path) !== file);
+    await this.update(new Map(gone.map((file) => [file, null])));
+    for (const group of this.#groups.values()) {
       // The last record has the number of all files.
-      const isNeeded = removedCount < files.length || first + files.length === this.count;
-      if (gone.length === 0 && isNeeded) continue;
-      const group = { first, files, record: `${first}.${removedCount}` };
-      if (isNeeded) {
-        await this.#write(group);
-        this.#groups.set(first, group);
-      } else this.#groups.delete(first);
-      await this.#remove(record);
-      for (const name of gone) this.#names.delete(name);
+      if (group.first + group.files.length === this.count || group.files.some((file) => file !== null)) continue;
+      this.#groups.delete(group.first);
+      await this.#remove(group);
     }
   }
 
-  #set(group: FileGroup): void {
+  async update(updates: FileUpdates): Promise<void> {
+    if (updates.size === 0) return;
+    const updated = (file: KnownFile | null): KnownFile | null =>
+      file !== null && updates.has(file) ? (updates.get(file) ?? null) : file;
+    for (const group of this.#groups.values())
+      if (group.files.some((file) => updated(file) !== file)) await this.#replace(group, group.files.map(updated));
+    for (const [old, file] of updates) {
+      if (this.get(old.path) !== old) continue;
+      if (file === null) this.#latest.delete(old.path);
+      else this.#latest.set(old.path, file);
+    }
+  }
+
+  #append(group: FileGroup): void {
     this.#groups.set(group.first, group);
-    for (const name of group.files) if (name !== null) this.#names.add(name);
+    for (const file of group.files) if (file !== null) this.#latest.set(file.path, file);
     this.count = group.first + group.files.length;
   }
 
-  async #read(record: string): Promise<FileGroup["files"]> {
-    return JSON.parse(String(await readWhole(entryName(this.#records ?? "", record)))) as FileGroup["files"];
+  async #replace(old: FileGroup, files: FileGroup["files"]): Promise<void> {
+    const group = { first: old.first, revision: old.revision + 1, files };
+    await this.#write(group);
+    this.#groups.set(group.first, group);
+    await this.#remove(old);
+  }
+
+  /** Appends the files of a group's record, and upgrades the record. */
+  async #load(group: FileGroup): Promise<void> {
+    const [name, to] = [this.#nameOf(group), this.#source];
+    const stored = JSON.parse(String(await readWhole(name))) as StoredGroup;
+    if (Array.isArray(stored)) {
+      const files = stored.map((path) =>
+        path === null ? null : { path: this.#isTable ? nameInTable(path, to) : path },
+      );
+      this.#append({ ...group, files });
+      return await this.#replace(group, files);
+    }
+    if (stored.format !== 2)
+      throw new DatasetError("unreadable", `checkpoint file ${name} has an unknown format; upgrade Tutti`);
+    const move = { from: stored.source, to };
+    this.#append({
+      ...group,
+      files: stored.files.map((file) => file && { ...file, path: movedName(file.path, move) }),
+    });
+  }
+
+  #nameOf({ first, revision }: FileGroup): string {
+    return entryName(this.#records ?? "", revision === 0 ? String(first) : `${first}.${revision}`);
   }
 
   /** Returns false if the record exists. */
-  async #write({ record, files: names }: FileGroup): Promise<boolean> {
+  async #write(group: FileGroup): Promise<boolean> {
     if (this.#records === undefined) return true;
-    const { files, path } = locate(entryName(this.#records, record));
-    const isNew = await files.create(path, JSON.stringify(names));
+    const { files, path } = locate(this.#nameOf(group));
+    const stored: StoredGroup = { format: 2, source: this.#source, files: group.files };
+    const isNew = await files.create(path, JSON.stringify(stored));
     await syncDirectory(this.#records);
     return isNew;
   }
 
-  async #remove(record: string): Promise<void> {
+  async #remove(group: FileGroup): Promise<void> {
     if (this.#records === undefined) return;
-    const { files, path } = locate(entryName(this.#records, record));
+    const { files, path } = locate(this.#nameOf(group));
     await files.remove(path);
   }
 }

@@ -48,20 +48,25 @@ export async function readFiles(names: readonly string[], parts: FilesRead): Pro
   return frames.length === 0 ? [] : frames.reduce((all, one) => all.union(one));
 }
 
+/** Reports a file that has vanished before it was read. Throws `not-found` unless the query skips such files. */
+export function skipMissing(
+  name: string,
+  { missingFiles, batch }: Pick<FileReading, "missingFiles"> & { readonly batch: SourceBatch | undefined },
+): void {
+  if (batch !== undefined && missingFiles !== "fail") return batch.skipFile(name);
+  const remedy = batch === undefined ? "" : '; to continue, set missingFiles: "skip"';
+  throw new DatasetError("not-found", `${name} was removed before it was read${remedy}`);
+}
+
 async function framesOf(names: readonly string[], parts: FilesRead): Promise<readonly AnyFrame[]> {
-  const { read, basePath, batch, missingFiles } = parts;
+  const { read, basePath, batch } = parts;
   const [name, second] = names;
   if (name === undefined) return [];
   try {
     return [await batch.load(read(names, basePath))];
   } catch (thrown) {
     const missing = await missingAmong(names);
-    if (missing.length > 0 && missingFiles === "fail")
-      throw new DatasetError(
-        "not-found",
-        `${missing[0]} was removed before it was read; to continue, set missingFiles: "skip"`,
-      );
-    for (const one of missing) batch.skipFile(one);
+    for (const one of missing) skipMissing(one, parts);
     if (missing.length > 0)
       return await framesOf(
         names.filter((one) => !missing.includes(one)),

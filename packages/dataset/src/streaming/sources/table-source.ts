@@ -15,6 +15,7 @@ export function tableStreamSource(table: AnyTableSource, frames: FrameSource): S
   return {
     isReplayable: true,
     location: `table:${table.name}`,
+    ownsOffset: (offset) => callStore(table, () => stream.ownsOffset?.(offset) ?? false),
     prepare: () => callStore(table, () => stream.prepare?.()),
     freeze: () => callStore(table, () => stream.freeze?.()),
     latest: (after) => callStore(table, () => stream.latest(after)),

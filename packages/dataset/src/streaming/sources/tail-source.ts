@@ -22,6 +22,7 @@ import {
   type LogCursor,
   type LogFile,
 } from "../../files/log-cursors.ts";
+import { movedName } from "./moved-name.ts";
 import { DamagedRow } from "./queue-source.ts";
 
 /** Options of a stream from growing files. */
@@ -33,6 +34,8 @@ export interface TailOptions {
 }
 
 interface TailOffset {
+  /** The absolute pattern under which the cursors were made. undefined: the current one. */
+  readonly source?: string;
   /** The time of the newest compressed file when the query first looked. Compressed files up to it are not read. */
   readonly sinceMs: number;
   readonly cursors: readonly LogCursor[];
@@ -56,6 +59,7 @@ export function tailSource(
   pattern: string,
   { start = "earliest", bytesPerBatch = 8 * 1024 * 1024 }: TailOptions,
 ): StreamSource<TailOffset> {
+  const source = path.resolve(pattern);
   let records: string | undefined;
   let batchLines: { readonly record: string; readonly lines: BatchLines } | undefined;
   let first: TailOffset | undefined;
@@ -82,7 +86,7 @@ export function tailSource(
       );
     const skipped = files.filter((file) => !isCompressed(file) && (start === "latest" || !isLive(file)));
     const cursors = await Promise.all(skipped.map(cursorAtEnd));
-    return { sinceMs, cursors };
+    return { source, sinceMs, cursors };
   };
   const storeLines = async (lines: BatchLines): Promise<string> => {
     const record = randomUUID();
@@ -104,7 +108,7 @@ export function tailSource(
       await syncDirectory(entryName(directory, ".."));
     },
     async latest(after) {
-      const { sinceMs, cursors: known } = after ?? (first ??= await begin());
+      const { sinceMs, cursors: known } = movedOffset(after ?? (first ??= await begin()), source);
       const before = idle !== undefined && idle.after === after ? idle.cursors : known;
       const { files, placed, missing } = await lookAtLogs(pattern, before, sinceMs);
       const ordered = files.flatMap((file) => {
@@ -118,9 +122,9 @@ export function tailSource(
       const isSteady = lines.length === 0 || isSameListing(files, await findLogFiles(pattern, before));
       if (!isSteady) return await this.latest(after);
       const cursors = [...missing, ...read.cursors];
-      if (lines.length > 0) return { sinceMs, cursors, lag, hasSeveral, record: await storeLines(lines) };
+      if (lines.length > 0) return { source, sinceMs, cursors, lag, hasSeveral, record: await storeLines(lines) };
       // The first offset is stored even without lines, so that the start does not move.
-      if (after === undefined) return { sinceMs, cursors };
+      if (after === undefined) return { source, sinceMs, cursors };
       idle = { after, cursors };
       return undefined;
     },
@@ -143,7 +147,7 @@ export function tailSource(
       order: hasSeveral ? "by-partition" : "in-order",
       offset: Object.fromEntries(cursors.map(({ log, position }) => [log, position])),
     }),
-    lag: async (after = first) => after && (await bytesAfter(pattern, after)),
+    lag: async (after = first) => after && (await bytesAfter(pattern, movedOffset(after, source))),
     async changed(signal) {
       await delay(lookMs, undefined, { signal }).catch(() => undefined);
     },
@@ -159,6 +163,12 @@ export function tailSource(
       await files.remove(name);
     },
   };
+}
+
+/** Lets the cursors follow their logs, if the program runs in a moved or copied directory. */
+function movedOffset(offset: TailOffset, to: string): TailOffset {
+  const { source: from = to, cursors } = offset;
+  return { ...offset, cursors: cursors.map((cursor) => ({ ...cursor, log: movedName(cursor.log, { from, to }) })) };
 }
 
 /** Compressed files do not count, because their size says little about their lines. */

@@ -1,0 +1,160 @@
+// oxlint-disable typescript/no-unsafe-assignment -- the plans are untyped, as in a JavaScript program
+import { appendFile, cp, readdir, readFile, rename, rm, utimes, writeFile } from "node:fs/promises";
+import { collectWarnings } from "@tutti/testkit";
+import { expect, onTestFinished, test } from "vitest";
+import { StreamingContext } from "../../src/dstream/index.ts";
+import { createContext, struct, t, type Context } from "../../src/index.ts";
+import { stream } from "../../src/streaming/index.ts";
+import { stubS3 } from "../files/s3/stub-s3.ts";
+import { openWithFolder } from "../open-with-folder.ts";
+import { deliver, newFolder, runOnce, type Loose } from "./streams.ts";
+
+const { tutti, directory } = await openWithFolder();
+const store = await stubS3(directory);
+const Id = struct({ id: t.int });
+const append = (id: number) => tutti.createDataFrame([{ id }], Id).write.mode("append");
+const filesOf = (input: string, context: Context = tutti): Loose => stream(context).schema(Id).json(input);
+
+/** Runs a stream once. Returns the first value of each row, followed by the warnings. */
+async function run(folder: string, frame: Loose = filesOf(`${folder}/in`)): Promise<unknown[]> {
+  let rows: object[] = [];
+  const warnings = await collectWarnings(async () => {
+    ({ rows } = await runOnce(frame, { checkpoint: `${folder}/checkpoint` }));
+  });
+  return [...rows.map((row): unknown => Object.values(row)[0]), ...warnings];
+}
+
+async function interrupt(folder: string): Promise<void> {
+  const fail = () => Promise.reject(new Error("interrupted"));
+  await expect(runOnce(filesOf(`${folder}/in`), { checkpoint: `${folder}/checkpoint` }, fail)).rejects.toThrow(
+    "interrupted",
+  );
+}
+
+/** Gives a checkpoint the records of format 1, which are lists of paths. */
+async function keepOnlyPaths(folder: string): Promise<void> {
+  await rm(`${folder}/checkpoint/places`, { force: true });
+  for (const name of await readdir(`${folder}/checkpoint/sources/0`)) {
+    const record = `${folder}/checkpoint/sources/0/${name}`;
+    const { files } = JSON.parse(await readFile(record, "utf8")) as { files: { path: string }[] };
+    await writeFile(record, JSON.stringify(files.map(({ path }) => path)));
+  }
+}
+
+test.each(["disk", "bucket"])("an append under a reused name is read once, even with equal bytes: %s", async (kind) => {
+  const folder = await newFolder(directory);
+  const input = kind === "disk" ? `${folder}/in` : "s3://lake/in";
+  for (const id of [1, 1, 2]) {
+    await rm(`${folder}/in`, { recursive: true, force: true });
+    store.objects.delete("lake/in/part-00000.json");
+    await append(id).json(input);
+    expect(await run(folder, filesOf(input))).toEqual([id]);
+  }
+  expect(await run(folder, filesOf(input))).toEqual([]);
+  expect(await readdir(`${folder}/checkpoint/sources/0`)).toHaveLength(1);
+});
+
+test("a repeated batch does not take a later append for its own file", async () => {
+  const folder = await newFolder(directory);
+  for (const id of [1, 2]) {
+    await rm(`${folder}/in`, { recursive: true });
+    await append(id).json(`${folder}/in`);
+    if (id === 1) await interrupt(folder);
+  }
+  expect(await run(folder)).toEqual([2, expect.stringContaining("removed before it was read")]);
+  expect(await run(folder)).toEqual([]);
+});
+
+test("a changed file is reported in each run until it is renamed, even with the same size and time", async () => {
+  const folder = await newFolder(directory);
+  const [file, padding] = [`${folder}/in/export.json`, " ".repeat(100_000)];
+  const strict = createContext({ failOnWarnings: ["TUTTI_DROPPED_DATA"] });
+  onTestFinished(() => strict.close());
+  for (const id of [1, 2]) {
+    await deliver(file, `{${padding}"id":${id}${padding}}`);
+    await utimes(file, 1, 1);
+    expect(await run(folder)).toEqual([id === 1 ? 1 : expect.stringContaining(`${file} has changed`)]);
+  }
+  for (let count = 0; count < 2; count += 1)
+    await expect(run(folder, filesOf(`${folder}/in`, strict))).rejects.toMatchObject({ code: "warning-as-error" });
+  await rename(file, `${folder}/in/again.json`);
+  expect(await run(folder)).toEqual([2]);
+});
+
+test("the repair of a file that has failed its batch is no change, but a change during an interrupted batch is", async () => {
+  const folder = await newFolder(directory);
+  await deliver(`${folder}/in/1.json`, "broken");
+  await expect(run(folder)).rejects.toThrow("1.json");
+  await deliver(`${folder}/in/1.json`, [{ id: 1 }]);
+  expect(await run(folder)).toEqual([1]);
+  await deliver(`${folder}/in/2.json`, [{ id: 2 }]);
+  await interrupt(folder);
+  await deliver(`${folder}/in/2.json`, [{ id: 3 }]);
+  expect(await run(folder)).toEqual([3, expect.stringContaining("2.json has changed after an interrupted batch")]);
+});
+
+test.each(["in", "in/*/*.json"])("a copy of input and checkpoint repeats nothing: %s", async (input) => {
+  const folder = await newFolder(directory);
+  const copy = `${folder} [copy]`;
+  await append(1).json(`${folder}/in/day=1`);
+  expect(await run(folder, filesOf(`${folder}/${input}`))).toEqual([1]);
+  await cp(folder, copy, { recursive: true });
+  await deliver(`${copy}/in/day=2/2.json`, [{ id: 2 }]);
+  expect(await run(copy, filesOf(`${copy}/${input}`))).toEqual([2]);
+  await expect(run(folder, filesOf(`${copy}/${input}`))).rejects.toMatchObject({ code: "schema-mismatch" });
+});
+
+test("a copy of a log and its checkpoint repeats no line", async () => {
+  const [folder, before] = [await newFolder(directory), process.cwd()];
+  onTestFinished(() => process.chdir(before));
+  process.chdir(folder);
+  await writeFile("app.log", "a\n");
+  expect(await run(".", stream(tutti).tail("app.log"))).toEqual(["a"]);
+  await cp(folder, `${folder}-copy`, { recursive: true });
+  process.chdir(`${folder}-copy`);
+  await appendFile("app.log", "b\n");
+  expect(await run(".", stream(tutti).tail("app.log"))).toEqual(["b"]);
+});
+
+test("a stream of a table follows its warehouse, also with a checkpoint that has only absolute paths", async () => {
+  let folder = await newFolder(directory);
+  for (const id of [1, 2, 3]) {
+    const own = createContext({ settings: { "spark.sql.warehouse.dir": `${folder}/warehouse` } });
+    await own.runSqlScript(
+      `CREATE TABLE IF NOT EXISTS ids (id INT, day INT) USING parquet PARTITIONED BY (day); INSERT INTO ids VALUES (${id}, 1)`,
+    );
+    expect(await run(folder, stream(own).table("ids"))).toEqual([id]);
+    await own.close();
+    if (id === 1) await keepOnlyPaths(folder);
+    await rename(folder, (folder += "-moved"));
+  }
+});
+
+test("stored names count as read, and later changes and appends under them are noticed", async () => {
+  const folder = await newFolder(directory);
+  await rm(`${folder}/in`, { recursive: true });
+  await append(1).json(`${folder}/in`);
+  await deliver(`${folder}/in/own.json`, [{ id: 1 }]);
+  await run(folder);
+  await keepOnlyPaths(folder);
+  expect(await run(folder)).toEqual([expect.stringContaining("part-00000.json may have new rows")]);
+  await rm(`${folder}/in`, { recursive: true });
+  await append(2).json(`${folder}/in`);
+  await deliver(`${folder}/in/own.json`, [{ id: 3 }]);
+  expect(await run(folder)).toEqual([2, expect.stringContaining("own.json has changed")]);
+});
+
+test("a DStream reads an append under a reused name", async () => {
+  const input = `${await newFolder(directory)}/lines`;
+  await append(1).json(input);
+  const context = new StreamingContext(tutti, { everyMs: 1 });
+  const counts: number[] = [];
+  context.textFileStream(input).foreachRDD(async (rdd) => {
+    if (counts.push(await rdd.count()) === 2) return void context.stop();
+    await rm(input, { recursive: true });
+    await append(1).json(input);
+  });
+  context.start();
+  await context.finished;
+  expect(counts).toEqual([1, 1]);
+});
