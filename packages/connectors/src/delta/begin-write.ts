@@ -2,13 +2,14 @@ import { DatasetError, type FileWrite, type WriteJob, type WrittenTableFile } fr
 import { storage } from "@tutti/dataset/tables";
 import { warnOnce } from "@tutti/stdx";
 import { invalidArgument } from "../shared/check-store-options.ts";
-import { isBatchCommitted, tableExists } from "./conflicts.ts";
+import { tableExists } from "./conflicts.ts";
 import { deleteRows } from "./delete-rows.ts";
 import type { DeltaLog } from "./delta-log.ts";
 import type { DeltaOptions } from "./delta-options.ts";
 import { addFileOf, layoutOf, rulesOf } from "./file-write.ts";
 import { runTransaction } from "./run-operation.ts";
 import { partitionKeyOf } from "./partitions.ts";
+import { isBatchCommitted } from "./stream-batches.ts";
 import { checkRemovable, checkWritable } from "./table-features.ts";
 import { createTransaction, type Transaction } from "./transaction.ts";
 import { beginUpsert } from "./upsert.ts";
@@ -35,7 +36,7 @@ export async function beginWrite(log: DeltaLog, job: WriteJob, options: DeltaOpt
   const base = await log.latest(signal);
   if (base === undefined) await checkUnused(root, signal);
   else {
-    if (mode === "ignore" || isBatchCommitted(base, job)) return undefined;
+    if (mode === "ignore" || (await isBatchCommitted(base, job, root))) return undefined;
     if (mode === "errorIfExists") throw tableExists(root);
     checkWritable(base, root);
     if (mode === "overwrite") checkRemovable(base.metadata, root);

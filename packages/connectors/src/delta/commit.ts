@@ -3,10 +3,11 @@ import { storage, throwIfAborted } from "@tutti/dataset/tables";
 import { createBackoff } from "@tutti/stdx";
 import { messageOf } from "../shared/with-retries.ts";
 import type { Action, Metadata } from "./actions.ts";
-import { checkConflicts, conflict, isBatchCommitted, ownReadsOf, tableExists } from "./conflicts.ts";
+import { checkConflicts, conflict, ownReadsOf, tableExists } from "./conflicts.ts";
 import { commitOf, isInLog } from "./delta-log.ts";
 import { commitPath } from "./log-files.ts";
 import type { Snapshot } from "./snapshot.ts";
+import { isBatchCommitted } from "./stream-batches.ts";
 import { checkRemovable, checkWritable, protocolFor } from "./table-features.ts";
 import { propertyOf } from "./table-properties.ts";
 import { checkNewFiles, discardFiles, type Summary, type Transaction } from "./transaction.ts";
@@ -44,7 +45,7 @@ export async function commit<Metrics extends object>(
       if (base !== undefined && latest?.metadata.id !== base.metadata.id)
         throw conflict(root, "have removed the table");
       if (latest !== undefined) {
-        if (job.mode === "ignore" || isBatchCommitted(latest, job)) return nothing;
+        if (job.mode === "ignore" || (await isBatchCommitted(latest, job, root))) return nothing;
         if (job.mode === "errorIfExists") throw tableExists(root);
         checkWritable(latest, root);
       }

@@ -1,7 +1,6 @@
 import { realpath } from "node:fs/promises";
 import { isDeepStrictEqual } from "node:util";
-import { DatasetError, type TableRead, type WriteJob } from "@tutti/dataset";
-import { isBatchWritten } from "../shared/is-batch-written.ts";
+import { DatasetError, type TableRead } from "@tutti/dataset";
 import { reportStaleRead } from "../shared/stale-read.ts";
 import type { Action, Metadata } from "./actions.ts";
 import { commitOf } from "./delta-log.ts";
@@ -38,10 +37,6 @@ export function tableExists(root: string): DatasetError {
     "output-exists",
     `the Delta table ${root} already exists; use write.mode("append") or write.mode("overwrite")`,
   );
-}
-
-export function isBatchCommitted({ transactions }: Snapshot, { stream }: WriteJob): boolean {
-  return stream !== undefined && isBatchWritten(stream.batch, transactions.get(stream.queryId)?.version ?? -1);
 }
 
 /** A conflict that a new transaction may avoid. A stale read is none, because the caller must compute its rows again. */

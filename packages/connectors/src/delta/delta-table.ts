@@ -9,6 +9,7 @@ import { readHistory, type DeltaHistoryEntry, type DeltaHistoryOptions } from ".
 import { openTable } from "./open-table.ts";
 import { createOperations, type DeltaOperations } from "./delta-operations.ts";
 import { checkDeltaOptions, checkLatest, timeMsOf, type DeltaOptions } from "./delta-options.ts";
+import { keptBatches, warnOfRestore, type KeptBatches } from "./stream-batches.ts";
 import { DeltaStream } from "./table-stream.ts";
 
 /** A source for `read.from` and streams, and a sink for `write.to` and `writeTo`. Its methods change rows and maintain files. */
@@ -41,6 +42,10 @@ export function deltaTable(directory: string, options: DeltaOptions = {}): Delta
   // Workers have other working directories.
   const root = /^[a-z][a-z\d+.-]+:\//i.test(directory) ? directory.replace(/\/+$/, "") : path.resolve(directory);
   const log = createDeltaLog(root);
+  /** The restores that streams have found at their start. */
+  const atStart = new Map<string, KeptBatches>();
+  const batchesOf = async (queryId: string, signal?: AbortSignal): Promise<KeptBatches> =>
+    await keptBatches(await log.latest(signal), { root, signal, queryId });
   return {
     ...createOperations(log, options),
     name: root,
@@ -66,12 +71,19 @@ export function deltaTable(directory: string, options: DeltaOptions = {}): Delta
       checkLatest(options);
       return new DeltaStream(log, options);
     },
-    lastBatch: async (queryId) => (await log.latest(undefined))?.transactions.get(queryId)?.version,
+    async lastBatch(queryId) {
+      const kept = await batchesOf(queryId);
+      if (kept.restoreVersion !== undefined) atStart.set(queryId, kept);
+      return kept.lastBatch;
+    },
     // With a unique key, a stream that starts anew repeats no row.
     hasBatches: async () =>
       options.uniqueKey === undefined && ((await log.latest(undefined))?.transactions.size ?? 0) > 0,
     async begin(job) {
       checkLatest(options);
+      const { stream, mode, signal } = job;
+      if (stream !== undefined && mode === "append")
+        warnOfRestore(root, await batchesOf(stream.queryId, signal), atStart.get(stream.queryId));
       return await beginWrite(log, job, options);
     },
   };

@@ -47,7 +47,7 @@ export async function restore(
   if (earlier.version !== base.version) transaction.metadata = restoredMetadata(earlier.metadata, base.metadata);
   return {
     name: "RESTORE",
-    parameters: { version: version?.toString(), timestamp: time?.toISOString() },
+    parameters: { version: String(earlier.version), timestamp: time?.toISOString() },
     metrics: {
       tableSizeAfterRestore: bytesOf(wanted),
       numOfFilesAfterRestore: wanted.length,

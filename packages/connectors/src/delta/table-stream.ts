@@ -35,6 +35,11 @@ export class DeltaStream implements TableStream<DeltaOffset> {
     this.#options = options;
   }
 
+  async ownsOffset(offset: unknown): Promise<boolean> {
+    const snapshot = await this.#log.latest(undefined);
+    return snapshot !== undefined && (offset as Partial<DeltaOffset>).tableId === snapshot.metadata.id;
+  }
+
   async prepare(): Promise<void> {
     this.#startOf(await this.#snapshot(undefined));
   }

@@ -1,11 +1,11 @@
-import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { createContext, struct, t } from "@tutti/dataset";
 import { stream } from "@tutti/dataset/streaming";
 import { collectWarnings } from "@tutti/testkit";
 import { expect, onTestFinished, test } from "vitest";
-import { deltaTable } from "../../src/delta/index.ts";
+import { deltaTable, type DeltaOptions } from "../../src/delta/index.ts";
 
 test("a stream fails if its checkpoint is older than the table, and warns if it is lost", async () => {
   const folder = mkdtempSync(path.join(tmpdir(), "tutti-restored-"));
@@ -33,4 +33,94 @@ test("a stream fails if its checkpoint is older than the table, and warns if it 
   // A failed start must not make the batch look like a repeated one.
   for (const id of [2, 3]) await expect(addAndRun(id, "backup")).rejects.toThrow("the checkpoint is older than the");
   expect(await collectWarnings(() => addAndRun(4, "new"))).toEqual([expect.stringContaining("lost its checkpoint")]);
+});
+
+const Id = struct({ id: t.int });
+
+/** A stream from the Delta table `in` to the Delta table `out`. */
+function openCopy(options: DeltaOptions = {}) {
+  const folder = mkdtempSync(path.join(tmpdir(), "tutti-restored-"));
+  const tutti = createContext();
+  onTestFinished(async () => {
+    await tutti.close();
+    rmSync(folder, { recursive: true });
+  });
+  const at = (name: string): string => path.join(folder, name);
+  const output = deltaTable(at("out"), options);
+  const add = (id: number, input = "in") =>
+    tutti
+      .createDataFrame([{ id }], Id)
+      .write.mode("append")
+      .to(deltaTable(at(input)));
+  const start = (input = "in") =>
+    stream(tutti)
+      .schema(Id)
+      .from(deltaTable(at(input)))
+      .writeTo(output, { checkpoint: at("checkpoint") });
+  const run = (id: number, input = "in") =>
+    collectWarnings(async () => {
+      await add(id, input);
+      const query = await start(input);
+      await query.processAllAvailable();
+      await query.stop();
+    });
+  const ids = async () => (await tutti.read.schema(Id).from(output).orderBy("id").collect()).map(({ id }) => id);
+  return { tutti, at, output, add, start, run, ids };
+}
+
+test("a stream follows its table to another directory, and rejects another table", async () => {
+  const { at, run, ids } = openCopy();
+  await run(1);
+  renameSync(at("in"), at("moved"));
+  expect(await run(2, "moved")).toEqual([]);
+  await expect(run(3, "other")).rejects.toMatchObject({ code: "schema-mismatch" });
+  expect(await ids()).toEqual([1, 2]);
+});
+
+test("a stream that upserts warns if its checkpoint is lost", async () => {
+  const { at, run } = openCopy({ upsertKey: ["id"] });
+  await run(1);
+  rmSync(at("checkpoint"), { recursive: true });
+  expect(await run(2)).toEqual([expect.stringContaining("lost its checkpoint")]);
+});
+
+test("a restore that undoes batches causes a warning, at the start and while the stream runs", async () => {
+  const { tutti, output, add, start, run } = openCopy();
+  for (const id of [1, 2]) await run(id);
+  await output.restore(tutti, { version: 0 });
+  expect(await run(3)).toEqual([expect.stringContaining("lacks the rows of batches 1 to 1")]);
+  const warnings = await collectWarnings(async () => {
+    const query = await start();
+    await query.processAllAvailable();
+    await output.restore(tutti, { version: 1 });
+    await add(4);
+    await query.processAllAvailable();
+    await query.stop();
+  });
+  expect(warnings).toEqual([expect.stringContaining("lacks the rows of the batches from 2 on")]);
+});
+
+test("a stream continues without a warning if its checkpoint is restored too, or if the restore keeps its batches", async () => {
+  const { tutti, at, output, add, run, ids } = openCopy();
+  await run(1);
+  cpSync(at("checkpoint"), at("backup"), { recursive: true });
+  await add(9, "out");
+  await output.restore(tutti, { version: 0 });
+  expect(await run(2)).toEqual([]);
+  await output.restore(tutti, { version: 2 });
+  rmSync(at("checkpoint"), { recursive: true });
+  renameSync(at("backup"), at("checkpoint"));
+  expect(await run(3)).toEqual([]);
+  expect(await ids()).toEqual([1, 2, 3]);
+});
+
+test("another writer's restore by time causes a warning", async () => {
+  const { at, run } = openCopy();
+  await run(1);
+  const commitInfo = {
+    operation: "RESTORE",
+    operationParameters: { version: null, timestamp: "2024-01-01 00:00:00.0" },
+  };
+  writeFileSync(at(`out/_delta_log/${"1".padStart(20, "0")}.json`), JSON.stringify({ commitInfo }));
+  expect(await run(2)).toEqual([expect.stringContaining("may lack rows")]);
 });
