@@ -109,7 +109,7 @@ export default {
         pathNot: [
           "^packages/$1/",
           "^packages/[^/]+/src/index\\.ts$",
-          "^packages/[^/]+/src/(server|recipes|testing|sim|check|cluster|tables)/index\\.ts$",
+          "^packages/[^/]+/src/(server|recipes|testing|sim|check|cluster|tables|files)/index\\.ts$",
         ],
       },
     },

@@ -8,7 +8,11 @@ const unsupported: readonly unknown[] = ["EISDIR", "EPERM", "EINVAL", "ENOTSUP",
 export async function syncDirectory(directory: string): Promise<void> {
   try {
     const handle = await open(directory, "r");
-    await handle.sync().finally(() => handle.close());
+    try {
+      await handle.sync();
+    } finally {
+      await handle.close();
+    }
   } catch (thrown) {
     if (!unsupported.includes((thrown as NodeJS.ErrnoException).code)) throw thrown;
   }
