@@ -4,7 +4,7 @@ import { versionKey } from "../../files/file-version.ts";
 import type { FoundFile } from "../../files/find-files.ts";
 import { isRemote, locate } from "../../files/location.ts";
 import { identifyWrites } from "../../files/write-markers.ts";
-import { contentOf, isSameContent, statusTimeMs } from "./file-content.ts";
+import { contentOf, isSameContent, statusTimeMs } from "../../files/file-content.ts";
 import type { FileUpdates, KnownFile } from "./found-files.ts";
 
 /** The files of a listing by their paths. */

@@ -3,7 +3,7 @@ import { entryName, locate } from "../../files/location.ts";
 import { missingAmong } from "../../files/missing-files.ts";
 import { readWhole } from "../../files/read-file.ts";
 import { syncDirectory } from "../../files/sync-files.ts";
-import type { FileContent } from "./file-content.ts";
+import type { FileContent } from "../../files/file-content.ts";
 import { movedName, nameInTable } from "./moved-name.ts";
 
 /** A file that a stream has found. Checkpoints store it. */

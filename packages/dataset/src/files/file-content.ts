@@ -1,8 +1,8 @@
 import { stat } from "node:fs/promises";
 import { crc32 } from "node:zlib";
-import { DatasetError } from "../../base/dataset-error.ts";
-import { isRemote, plainName } from "../../files/location.ts";
-import { chunksOf, openReader } from "../../files/read-file.ts";
+import { DatasetError } from "../base/dataset-error.ts";
+import { isRemote, plainName } from "./location.ts";
+import { chunksOf, openReader } from "./read-file.ts";
 
 /** Describes the bytes of a file, so that a stream can tell a changed file from a copied one. Checkpoints store it. */
 export interface FileContent {
