@@ -1,4 +1,5 @@
 import { DatasetError } from "../../base/dataset-error.ts";
+import { fieldValue } from "../../base/field-value.ts";
 import { shorten } from "../../base/shorten.ts";
 import type { Row } from "../../frame/columns/column-types.ts";
 import type { Schema } from "../../plan/data-type.ts";
@@ -17,6 +18,6 @@ export function copySourceRows(batch: readonly unknown[], columns: Schema, sourc
     const prototype: unknown = Object.getPrototypeOf(row);
     if (prototype === null || prototype === Object.prototype) return { ...row };
     // The values of an instance may come from getters of its class.
-    return Object.fromEntries(columns.map(({ name }) => [name, (row as Row)[name]]));
+    return Object.fromEntries(columns.map(({ name }) => [name, fieldValue(row as Row, name)]));
   });
 }

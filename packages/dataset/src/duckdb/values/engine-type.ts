@@ -14,7 +14,7 @@ const scalars: Readonly<Record<Exclude<ScalarKind, "decimal">, readonly [DuckDBT
   float: [engine.FLOAT],
   double: [engine.DOUBLE],
   string: [engine.VARCHAR, DuckDBTypeId.UUID, DuckDBTypeId.ENUM, DuckDBTypeId.TIME, DuckDBTypeId.TIME_NS],
-  binary: [engine.BLOB],
+  binary: [engine.BLOB, DuckDBTypeId.GEOMETRY],
   date: [engine.DATE],
   timestamp: [engine.TIMESTAMPTZ, DuckDBTypeId.TIMESTAMP_TZ_NS],
   timestampNtz: [engine.TIMESTAMP, DuckDBTypeId.TIMESTAMP_S, DuckDBTypeId.TIMESTAMP_MS, DuckDBTypeId.TIMESTAMP_NS],
@@ -31,7 +31,11 @@ export function toEngineType(type: DataType): DuckDBType {
     case "map":
       return engine.MAP(toEngineType(type.key), toEngineType(type.value));
     case "struct":
-      return engine.STRUCT(Object.fromEntries(type.fields.map((field) => [field.name, toEngineType(field.type)])));
+      // An object would move names such as `2024` to its start.
+      return new engine.DuckDBStructType(
+        type.fields.map(({ name }) => name),
+        type.fields.map((field) => toEngineType(field.type)),
+      );
     default:
       return scalars[type.kind][0];
   }

@@ -1,3 +1,4 @@
+import { DuckDBTypeId } from "@duckdb/node-api";
 import type {
   DuckDBBlobValue,
   DuckDBDateValue,
@@ -7,10 +8,11 @@ import type {
   DuckDBMapValue,
   DuckDBStructValue,
   DuckDBTimestampTZValue,
+  DuckDBType,
 } from "@duckdb/node-api";
 import { fromStoredNumber, mapScalars, unchanged, type Convert } from "../../frame/rows/map-scalars.ts";
 import { createDecimal, createInterval } from "../../frame/rows/values.ts";
-import type { DataType, Field } from "../../plan/data-type.ts";
+import { fieldsOf, someType, type DataType, type Field } from "../../plan/data-type.ts";
 import { mapItems, mapRaw, readRaw, type ColumnReader } from "./column-reader.ts";
 import { readStrings } from "./string-reader.ts";
 
@@ -20,8 +22,15 @@ export function readerOf({ name, type }: Field): ColumnReader {
   if (ofNumber !== undefined)
     return ofNumber === unchanged ? readRaw : (vector, count) => mapRaw(vector, count, ofNumber);
   if (type.kind === "string") return readStrings;
-  const convert = mapScalars(type, { scalar: (scalar) => itemReader(scalar, name), open });
-  return (vector, count) => mapItems(vector, count, convert);
+  const hasProto = someType(type, (part) => fieldsOf(part).some((field) => field.name === "__proto__"));
+  const convert = mapScalars(type, {
+    scalar: (scalar) => itemReader(scalar, name),
+    open: hasProto ? openAliased : open,
+  });
+  return (vector, count) => {
+    if (hasProto) aliasProto(vector.type);
+    return mapItems(vector, count, convert);
+  };
 }
 
 const open = {
@@ -29,6 +38,23 @@ const open = {
   map: ({ entries }: DuckDBMapValue): unknown => entries.map(({ key, value }) => [key, value]),
   struct: ({ entries }: DuckDBStructValue): unknown => entries,
 };
+
+/** The engine's library assigns the fields of a struct to an object, which loses `__proto__`. So it gets this name for that field. */
+const protoAlias = "\0proto";
+
+const openAliased = {
+  ...open,
+  struct: ({ entries }: DuckDBStructValue): unknown => ({ ...entries, ["__proto__"]: entries[protoAlias] }),
+};
+
+/** Renames the fields in the type object of one vector. */
+function aliasProto(type: DuckDBType): void {
+  if ("keyType" in type) aliasProto(type.keyType);
+  if ("valueType" in type) aliasProto(type.valueType);
+  if (type.typeId !== DuckDBTypeId.STRUCT) return;
+  Object.assign(type, { entryNames: type.entryNames.map((name) => (name === "__proto__" ? protoAlias : name)) });
+  type.entryTypes.forEach(aliasProto);
+}
 
 function itemReader(type: DataType, name: string): Convert {
   const ofNumber = fromStoredNumber(type, name) ?? unchanged;

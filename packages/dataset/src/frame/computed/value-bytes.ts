@@ -1,3 +1,4 @@
+import { fieldValue } from "../../base/field-value.ts";
 import type { DataType } from "../../plan/data-type.ts";
 import type { Row } from "../columns/column-types.ts";
 
@@ -28,7 +29,7 @@ function contentSizerOf(type: DataType): Sizer {
     }
     case "struct": {
       const fields = type.fields.map(({ name, type: own }) => ({ name, bytesOf: sizerOf(own) }));
-      return (value) => fields.reduce((sum, { name, bytesOf }) => sum + bytesOf((value as Row)[name]), 0);
+      return (value) => fields.reduce((sum, { name, bytesOf }) => sum + bytesOf(fieldValue(value as Row, name)), 0);
     }
     default:
       return (value) => (typeof value === "object" ? 3 * headBytes : 0);

@@ -1,4 +1,5 @@
 import { DatasetError } from "../../base/dataset-error.ts";
+import { fieldValue } from "../../base/field-value.ts";
 import { partTypesOf, typeText, type DataType } from "../../plan/data-type.ts";
 import { epochDaysOf, epochMicrosOf, type Decimal, type Interval } from "./values.ts";
 
@@ -87,7 +88,7 @@ export function arrowLayout(type: DataType, values: Values, length: number): Arr
     case "struct": {
       const children = type.fields.map((field) => {
         const column = Array.from({ length }, (_, row) =>
-          isNull(row) ? null : (values[row] as Readonly<Record<string, unknown>>)[field.name],
+          isNull(row) ? null : fieldValue(values[row] as Readonly<Record<string, unknown>>, field.name),
         );
         return arrowLayout(field.type, column, length);
       });

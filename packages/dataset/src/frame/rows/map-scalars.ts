@@ -1,3 +1,4 @@
+import { fieldValue } from "../../base/field-value.ts";
 import { fieldsOf, isMoment, isNumeric, partTypesOf, type DataType } from "../../plan/data-type.ts";
 import { createTimestamp, dateOfDays, orNull, plainDate, safeNumber } from "./values.ts";
 
@@ -26,7 +27,7 @@ export function mapScalars(type: DataType, conversions: Conversions): Convert {
     array: (list: readonly unknown[]) => list.map((one) => first(one)),
     map: (pairs: Iterable<[unknown, unknown]>) => Array.from(pairs, ([key, one]) => [first(key), second(one)]),
     struct: (object: Readonly<Record<string, unknown>>) =>
-      Object.fromEntries(fieldsOf(type).map(({ name }, index) => [name, parts[index]?.(object[name])])),
+      Object.fromEntries(fieldsOf(type).map(({ name }, index) => [name, parts[index]?.(fieldValue(object, name))])),
   }[kind];
   const before = open?.[kind] ?? unchanged;
   const after = close?.[kind] ?? (kind === "map" ? (pairs: [unknown, unknown][]) => new Map(pairs) : unchanged);

@@ -1,4 +1,5 @@
 import { DatasetError } from "../../base/dataset-error.ts";
+import { fieldValue } from "../../base/field-value.ts";
 import { startsWithDate } from "../../base/month-end.ts";
 import { shorten } from "../../base/shorten.ts";
 import { commonType } from "../../plan/coercion.ts";
@@ -33,7 +34,7 @@ export function rowsInMemory(
   const columns = schema.map(({ name }, index) => {
     const check = checks[index];
     return rows.map((row, at) => {
-      const value = row[name] ?? null;
+      const value = fieldValue(row, name) ?? null;
       check?.(value, firstIndex + at);
       return value;
     });
@@ -177,7 +178,9 @@ export function fitsType(type: DataType): (value: unknown) => boolean {
     case "struct": {
       const fields = type.fields.map((field) => [field.name, orNull(fitsType(field.type))] as const);
       return (value) =>
-        typeof value === "object" && value !== null && fields.every(([name, fits]) => fits((value as AnyRow)[name]));
+        typeof value === "object" &&
+        value !== null &&
+        fields.every(([name, fits]) => fits(fieldValue(value as AnyRow, name)));
     }
     case "null":
       return () => false;
