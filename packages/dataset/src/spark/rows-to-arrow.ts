@@ -78,10 +78,6 @@ function batchOf(type: DataType, wanted: ArrowType, layout: ArrowLayout): arrow.
   return new Batch(parts);
 }
 
-export function batchOfLayout(type: DataType, layout: ArrowLayout): arrow.Batch<unknown> {
-  return batchOf(type, arrowType(type), layout);
-}
-
 /** Writes rows of the program as a stream of Arrow, for Spark. */
 export function rowsToArrow({ schema, columns, rowCount }: RowsInMemory): Uint8Array {
   const fields = schema.map(({ name, type, nullable }) => fieldOf(name, type, nullable));

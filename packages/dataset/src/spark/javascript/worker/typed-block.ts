@@ -1,8 +1,7 @@
+import { arrowValues } from "../../../frame/formats/arrow/arrow-values.ts";
 import { arrowLayout, childTypes, type ArrowLayout } from "../../../frame/rows/arrow-layout.ts";
 import type { ColumnBatch } from "../../../plan/column-batch.ts";
 import type { DataType, Schema, TypeKind } from "../../../plan/data-type.ts";
-import { valuesOfBatch } from "../../arrow-columns.ts";
-import { batchOfLayout } from "../../rows-to-arrow.ts";
 import { blockHead, blockHeadBytes, typedSlice } from "../protocol.ts";
 
 type View = new (buffer: ArrayBuffer, offset: number, length: number) => ArrayBufferView;
@@ -49,7 +48,7 @@ export function decodeTypedBlock(block: Uint8Array, schema: Schema): ColumnBatch
   const [, rowCount = 0] = new Int32Array(bytes, take(blockHeadBytes), 2);
   return {
     rowCount,
-    columns: schema.map((field) => valuesOfBatch(batchOfLayout(field.type, read(field.type)), field)),
+    columns: schema.map((field) => arrowValues(read(field.type), field)),
   };
 }
 
