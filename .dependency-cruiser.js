@@ -116,8 +116,8 @@ export default {
     {
       name: "shared-code-knows-nobody",
       severity: "error",
-      from: { path: "^packages/stdx/src" },
-      to: { path: ["^packages/(?!stdx/)", "node_modules"] },
+      from: { path: "^packages/(stdx|lz4)/src" },
+      to: { path: ["^packages/(?!$1/)", "node_modules"] },
     },
     {
       name: "links-know-nobody",
@@ -133,10 +133,10 @@ export default {
     },
     {
       name: "pure-folders-import-nothing-from-outside",
-      comment: "core, plan, protocol and pipeline see stdx, themselves, and types of ports and of errors",
+      comment: "core, plan, protocol and pipeline see stdx, lz4, themselves, and types of ports and of errors",
       severity: "error",
       from: { path: "^packages/[^/]+/src/(core|plan|protocol|pipeline)/" },
-      to: { dependencyTypes: ["core", "npm", "npm-dev", "npm-optional", "npm-peer"], pathNot: "^packages/stdx/" },
+      to: { dependencyTypes: ["core", "npm", "npm-dev", "npm-optional", "npm-peer"], pathNot: "^packages/(stdx|lz4)/" },
     },
     {
       name: "pure-folders-never-see-an-edge",
@@ -152,7 +152,7 @@ export default {
         dependencyTypes: ["npm-dev", "npm-no-pkg", "npm-unknown"],
         dependencyTypesNot: ["npm-peer"],
         // Bundled into the packages that use them. See the next rule for those of others.
-        pathNot: ["^packages/(stdx|link|topics)/", bundledForSpark, "/node_modules/(snappyjs|lz4js)/"],
+        pathNot: ["^packages/(stdx|link|lz4|topics)/", bundledForSpark, "/node_modules/snappyjs/"],
       },
     },
     {

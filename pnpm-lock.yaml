@@ -10,6 +10,7 @@ overrides:
   '@tutti/coord': workspace:*
   '@tutti/dataset': workspace:*
   '@tutti/link': workspace:*
+  '@tutti/lz4': workspace:*
   '@tutti/runtime': workspace:*
   '@tutti/stdx': workspace:*
   '@tutti/testkit': workspace:*
@@ -72,6 +73,9 @@ importers:
       '@tutti/link':
         specifier: workspace:*
         version: link:packages/link
+      '@tutti/lz4':
+        specifier: workspace:*
+        version: link:packages/lz4
       '@tutti/stdx':
         specifier: workspace:*
         version: link:packages/stdx
@@ -354,15 +358,9 @@ importers:
       '@tutti/topics':
         specifier: workspace:*
         version: link:../../packages/topics
-      fflate:
-        specifier: 0.8.4
-        version: 0.8.4
       saxen:
         specifier: 11.2.0
         version: 11.2.0
-      write-excel-file:
-        specifier: 4.1.1
-        version: 4.1.1
       zod:
         specifier: 4.6.7
         version: 4.6.7
@@ -505,6 +503,9 @@ importers:
       '@platformatic/kafka':
         specifier: 2.15.0
         version: 2.15.0(supports-color@7.2.0)
+      '@tutti/lz4':
+        specifier: workspace:*
+        version: link:../lz4
       '@tutti/stdx':
         specifier: workspace:*
         version: link:../stdx
@@ -526,9 +527,6 @@ importers:
       fflate:
         specifier: 0.8.4
         version: 0.8.4
-      lz4js:
-        specifier: 0.2.0
-        version: 0.2.0
       nodejs-polars:
         specifier: 0.26.1
         version: 0.26.1
@@ -538,15 +536,14 @@ importers:
       snappyjs:
         specifier: 0.7.0
         version: 0.7.0
-      write-excel-file:
-        specifier: 4.1.1
-        version: 4.1.1
 
   packages/link:
     devDependencies:
       '@tutti/stdx':
         specifier: workspace:*
         version: link:../stdx
+
+  packages/lz4: {}
 
   packages/runtime:
     dependencies:
@@ -596,6 +593,9 @@ importers:
       '@platformatic/kafka':
         specifier: 2.15.0
         version: 2.15.0(supports-color@7.2.0)
+      '@tutti/lz4':
+        specifier: workspace:*
+        version: link:../lz4
       '@tutti/stdx':
         specifier: workspace:*
         version: link:../stdx
@@ -3471,9 +3471,6 @@ packages:
   lunr@2.3.9:
     resolution: {integrity: sha512-zTU3DaZaF3Rt9rhN3uBMGQD3dD2/vFQqnvZCDv4dl5iOzq2IZQqTxu90r4E5J+nP70J3ilqVCrbho2eWaeW8Ow==}
 
-  lz4js@0.2.0:
-    resolution: {integrity: sha512-gY2Ia9Lm7Ep8qMiuGRhvUq0Q7qUereeldZPP1PMEJxPtEWHJLqw9pgX68oHajBH0nzJK4MaZEA/YNV3jT8u8Bg==}
-
   magic-string@0.30.21:
     resolution: {integrity: sha512-vd2F4YUyEXKGcLHoq+TEyCjxueSeHnFxyyjNp80yg0XV4vUhnDer/lvvlqM/arB5bXQN5K2/3oinyCRyx8T2CQ==}
 
@@ -4559,10 +4556,6 @@ packages:
 
   wrap-ansi@9.0.2:
     resolution: {integrity: sha512-42AtmgqjV+X1VpdOfyTGOYRi0/zsoLqtXQckTmqTeybT+BDIbM/Guxo7x3pE2vtpr1ok6xRqM9OpBe+Jyoqyww==}
-    engines: {node: '>=18'}
-
-  write-excel-file@4.1.1:
-    resolution: {integrity: sha512-MUnCnNtQrcZek832ZcU24uU0rSphFmKPD1DvIjXOlygVb93CV7Tme6H3jUTkxsMmjB2W7HIzERzjqTi5kui71A==}
     engines: {node: '>=18'}
 
   xtend@4.0.2:
@@ -6999,8 +6992,6 @@ snapshots:
 
   lunr@2.3.9: {}
 
-  lz4js@0.2.0: {}
-
   magic-string@0.30.21:
     dependencies:
       '@jridgewell/sourcemap-codec': 1.6.0
@@ -8416,10 +8407,6 @@ snapshots:
       ansi-styles: 6.2.3
       string-width: 7.2.0
       strip-ansi: 7.2.0
-
-  write-excel-file@4.1.1:
-    dependencies:
-      fflate: 0.8.4
 
   xtend@4.0.2: {}
 

@@ -16,8 +16,8 @@ export default packageConfig({
     "src/worker.ts",
     "src/znodes/index.ts",
   ],
-  // Only `spark`, Avro and Arrow use them, so that other programs neither install nor load them. Their licences are in NOTICE.
-  bundled: [/^@bufbuild\/protobuf/, /^@connectrpc\//, /^@uwdata\//, /^(snappyjs|lz4js)$/],
+  // Only `spark` and Avro use them, so that other programs neither install nor load them. Their licences are in NOTICE.
+  bundled: [/^@bufbuild\/protobuf/, /^@connectrpc\//, /^@uwdata\//, /^snappyjs$/],
   // `kafka` needs only the client of topics, so programs need not install that package.
   bundledSources: { "@tutti/topics": "../topics/src/remote/connect-topics.ts" },
 });

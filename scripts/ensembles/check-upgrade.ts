@@ -19,7 +19,7 @@ const installed = createProject(tarballs().filter((file) => /consensus|coord|top
 function installRelease(release: string): string {
   const { folder } = releaseTree(release);
   mkdirSync(path.join(folder, "node_modules/@tutti"), { recursive: true });
-  for (const name of ["stdx", "link", "consensus", ...serverKinds])
+  for (const name of ["stdx", "link", "lz4", "consensus", ...serverKinds])
     symlinkSync(path.join(folder, "packages", name), path.join(folder, "node_modules/@tutti", name));
   symlinkSync(
     realpathSync(path.join(installed.folder, "node_modules/eventemitter3")),

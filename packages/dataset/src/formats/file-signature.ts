@@ -27,6 +27,13 @@ const signatures: readonly (readonly [start: RegExp, format: string, remedy: str
 /** Returns the error for a file whose first bytes show a binary format. undefined: they show none. */
 export function otherFormatError(path: string, start: Buffer): DatasetError | undefined {
   const hex = start.toString("hex", 0, signatureBytes);
-  const [, format, remedy] = signatures.find(([pattern]) => pattern.test(hex)) ?? [];
+  const [, format, remedy] = signatures.find(([pattern]) => pattern.test(hex)) ?? hadoopCodecOf(path, hex);
   return format === undefined ? undefined : new DatasetError("unreadable", `${path}\nthe file is ${format}\n${remedy}`);
+}
+
+/** These codecs have no signature. Their files start with the length of a block, or with the header of zlib. */
+function hadoopCodecOf(path: string, hex: string): (typeof signatures)[number] | readonly [] {
+  const [start, codec] = [/^(00|78(01|9c|da))/, /\.(deflate|lz4|snappy)$/.exec(path)?.[1]];
+  if (codec === undefined || !start.test(hex)) return [];
+  return [start, `compressed with Hadoop's ${codec} codec`, "write it with gzip, or read it on Spark"];
 }

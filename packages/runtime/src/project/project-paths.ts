@@ -44,7 +44,7 @@ export function isOwnFile(file: string): boolean {
     const name = holder === undefined ? undefined : manifestIn(holder).name;
     ownFolders.set(
       folder,
-      /^@tutti\/(?:connectors|consensus|coord|dataset|link|runtime|stdx|testkit|topics)$/.test(name ?? ""),
+      /^@tutti\/(?:connectors|consensus|coord|dataset|link|lz4|runtime|stdx|testkit|topics)$/.test(name ?? ""),
     );
   }
   return ownFolders.get(folder) === true;

@@ -1,13 +1,14 @@
-import { raiseWarning, warnOnce } from "@tutti/stdx";
+import { warnOnce } from "@tutti/stdx";
 import { hideSecrets } from "../../base/hide-secrets.ts";
 import { plainName } from "../../files/location.ts";
-import { textFormatOf, type TextFormat } from "../../plan/codecs/text-format.ts";
+import { textFormatOf } from "../../plan/codecs/text-format.ts";
 import { stringType, type DataType } from "../../plan/data-type.ts";
 import { sqlText } from "../../plan/functions/sql-type.ts";
 import type { ScanNode } from "../../plan/plan-node.ts";
 import { createTypeGuess } from "../../formats/csv/guess-type.ts";
 import { lineOfRow, type RowSyntax } from "../../formats/text/line-of-row.ts";
-import { groupedByPoints, hasDecimalCommas, hintFor } from "../../formats/text/text-hints.ts";
+import { warnOfStrings } from "../../formats/text/string-columns.ts";
+import { groupedByPoints, hasDecimalCommas } from "../../formats/text/text-hints.ts";
 import { csvChecks } from "./csv-checks.ts";
 import { lookAtCsv, type CsvFile } from "./csv-file.ts";
 import { csvRelation } from "./csv-relation.ts";
@@ -15,6 +16,7 @@ import { partitionColumns, partitionNamed, withPartitions } from "./partition-co
 import { readError } from "./read-error.ts";
 import {
   formatOfFiles,
+  placeOf,
   type FoundColumn,
   type FoundFormat,
   type PartitionColumn,
@@ -40,8 +42,7 @@ export async function findCsv(
     );
     looked.push(...forms.filter((file) => file !== undefined));
   }
-  const [main] = looked;
-  if (main === undefined) return noRows(scan, files);
+  if (looked.length === 0) return noRows(scan, files);
   const partitions = known ?? partitionColumns(looked, scan);
   const names = namesOf(looked, partitions);
   const ambiguous = ambiguousColumns(scan, looked);
@@ -50,7 +51,13 @@ export async function findCsv(
   );
   if (scan.schema === undefined) warnOfNewColumns(looked, names);
   const format = textFormatOf(scan.options);
-  if (scan.schema === undefined && scan.options["inferSchema"] !== false) warnOfTexts(main, format);
+  if (scan.schema === undefined && scan.options["inferSchema"] !== false) {
+    const strings = names.filter((name, index) => types[index]?.kind === "string" && !ambiguous.has(name));
+    warnOfStrings(
+      strings.map((name) => ({ name, texts: sampleOf(scan, looked, name) })),
+      { place: placeOf(scan, looked), source: "csv", format },
+    );
+  }
   const keepsQuoted = looked.every(({ quotesStrings }) => quotesStrings);
   const isString = (name: string, index: number): boolean =>
     (scan.schema?.find((field) => field.name.toLowerCase() === name.toLowerCase())?.type ?? types[index])?.kind ===
@@ -124,24 +131,6 @@ function ambiguousColumns({ schema, options }: ScanNode, files: readonly CsvFile
   return ambiguous;
 }
 
-/** Number of rows that decide if a hint is given. */
-const hintRows = 100;
-
-/** Tells of columns that look like dates or amounts, and are texts because their form is ambiguous. */
-function warnOfTexts({ path, form }: CsvFile, format: TextFormat): void {
-  for (const [index, name] of form.names.entries()) {
-    const texts = form.rows.slice(0, hintRows).flatMap(({ values }) => values[index] || []);
-    const option = hintFor(texts, format);
-    if (name === undefined || option === undefined) continue;
-    const what = `${plainName(path)}, column ${JSON.stringify(name)}: ${JSON.stringify(texts[0])} is read as a string`;
-    raiseWarning({
-      code: "TUTTI_GUESSED_DATA",
-      message: hideSecrets(`${what}; to parse it, pass the option ${option}`),
-      repeats: true,
-    });
-  }
-}
-
 function rowSyntaxOf({ form, quote }: CsvFile, { options: { header = true, comment = "" } }: ScanNode): RowSyntax {
   return {
     separator: form.separator,
@@ -166,23 +155,25 @@ function nullIf(sql: string, { options: { nullValue } }: ScanNode): string {
   return nullValue === undefined || nullValue === "" ? sql : `nullif(${sql}, ${sqlText(String(nullValue))})`;
 }
 
-function typesOf(
-  { options, schema }: ScanNode,
-  files: readonly CsvFile[],
-  names: readonly string[],
-): readonly DataType[] {
-  const { inferSchema = true, nullValue } = options;
-  if (schema !== undefined || inferSchema === false) return names.map(() => stringType);
-  const format = textFormatOf(options);
+function typesOf(scan: ScanNode, files: readonly CsvFile[], names: readonly string[]): readonly DataType[] {
+  if (scan.schema !== undefined || scan.options["inferSchema"] === false) return names.map(() => stringType);
+  const format = textFormatOf(scan.options);
   return names.map((name) => {
     const guess = createTypeGuess(format);
-    for (const { form } of files) {
-      const index = form.names.indexOf(name);
-      for (const { values } of form.rows) {
-        const text = values[index];
-        if (text !== undefined && text.trim() !== "" && text !== nullValue) guess.add(text);
-      }
-    }
+    for (const text of sampleOf(scan, files, name)) guess.add(text);
     return guess.type;
   });
+}
+
+/** Returns the values that decide the type of a column. */
+function sampleOf({ options: { nullValue } }: ScanNode, files: readonly CsvFile[], name: string): readonly string[] {
+  const texts: string[] = [];
+  for (const { form } of files) {
+    const index = form.names.indexOf(name);
+    for (const { values } of form.rows) {
+      const text = values[index];
+      if (text !== undefined && text.trim() !== "" && text !== nullValue) texts.push(text);
+    }
+  }
+  return texts;
 }

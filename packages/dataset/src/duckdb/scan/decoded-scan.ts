@@ -155,7 +155,7 @@ async function openDecoded(
       writeCopy(read(own), { ...run, target, schema: storedFields(scan, opened.schema) }),
     );
   });
-  // A sheet is in the heap already, and must not stay there while the next one is opened.
+  // A sheet is in memory already, and must not stay there while the next one is opened.
   if (scan.format === "excel") await copy.prepare({ engine, signal });
   const declared = scan.options["header"] === false ? scan.schema : undefined;
   return {

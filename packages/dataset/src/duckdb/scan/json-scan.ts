@@ -11,6 +11,7 @@ import { invalidKeys, unusableKeys } from "../../formats/json/json-keys.ts";
 import { hasRoundedNumber } from "../../formats/json/quote-numbers.ts";
 import { isJson, isObject, readJsonStart } from "../../formats/json/json-values.ts";
 import { lineOfRow, type RowPosition, type RowSyntax } from "../../formats/text/line-of-row.ts";
+import { warnOfStrings, type StringColumn } from "../../formats/text/string-columns.ts";
 import { readTextLines } from "../../formats/text/text.ts";
 import { readSample } from "../../formats/text/text-sample.ts";
 import { objectsOf, warnOfLateKeys, type JsonSource } from "./late-json-keys.ts";
@@ -23,6 +24,7 @@ import {
   fetchSources,
   fileList,
   formatOfFiles,
+  placeOf,
   type FoundColumn,
   type FoundFormat,
   type PartitionColumn,
@@ -30,7 +32,7 @@ import {
   type ScanTools,
 } from "./scan-format.ts";
 import type { TextCopies } from "./text-copies.ts";
-import { isTolerant, readingOf } from "./text-reading.ts";
+import { droppingMalformed, isTolerant, readingOf } from "./text-reading.ts";
 import { unionOfRuns } from "./union-all.ts";
 import { warnOfUnread } from "./unread-columns.ts";
 
@@ -64,10 +66,9 @@ export async function findJson(
   for (const file of files) looked.push(await lookAt(file, { scan, copies, signal, isFirst: looked.length === 0 }));
   const format = textFormatOf(scan.options);
   const sampled = looked.filter(({ isWhole }) => !isWhole);
-  const guess = scan.options["readsAsSpark"] === true ? guessSparkSchema : guessJsonSchema;
   const schema =
     scan.schema ??
-    (await withLateFractions(guess(sampleOf(scan, looked), format), {
+    (await withLateFractions(guessSchema(scan, looked), {
       // A remote file would have to be transferred before the first row.
       files: sampled.filter(({ remote }) => remote === undefined),
       keys: new Set(looked.flatMap(({ pointKeys }) => [...pointKeys])),
@@ -84,7 +85,10 @@ export async function findJson(
   const readsObjects =
     scan.options["mode"] === "dropMalformed" ||
     (isTolerant(scan) && looked.some(({ form }) => form !== "newline_delimited"));
+  const checked = { scan: droppingMalformed(scan), schema: stored, partitions, readsObjects: true };
+  const isRecord = "tutti_row IS NOT NULL";
   return {
+    checked: { relationOf: formatOfFiles(looked, (some) => unionOf(some, checked)).relationOf, isRecord },
     ...formatOfFiles(looked, (some) => unionOf(some, { scan, schema: stored, partitions, readsObjects }), lineIn),
     partitions,
     columns: withPartitions(
@@ -97,7 +101,7 @@ export async function findJson(
       })),
       partitions,
     ),
-    ...(readsObjects && { isRecord: "tutti_row IS NOT NULL" }),
+    ...(readsObjects && { isRecord }),
     ...(scan.schema === undefined && {
       async audit(options) {
         await warnOfLateKeys(sampled, [...schema, ...partitions.map((one) => ({ ...one, nullable: true }))], options);
@@ -106,6 +110,15 @@ export async function findJson(
     }),
     probe: probeOf(scan, looked, copies),
   };
+}
+
+function guessSchema(scan: ScanNode, files: readonly JsonFile[]): Schema {
+  const [rows, format] = [sampleOf(scan, files), textFormatOf(scan.options)];
+  if (scan.options["readsAsSpark"] === true) return guessSparkSchema(rows, format);
+  const strings: StringColumn[] = [];
+  const schema = guessJsonSchema(rows, { ...format, onStrings: (column) => void strings.push(column) });
+  warnOfStrings(strings, { place: placeOf(scan, files), source: "json", format });
+  return schema;
 }
 
 /** Looks for decimals with too many digits after the samples, and for damage in files whose values are not lines. */

@@ -25,11 +25,10 @@ export async function suspectFiles<File>(
 
 /** Warns with the number of rows that a tolerant mode drops or completes. `conditions`: those of the rows that it keeps. */
 export async function reportMalformed(
-  { paths, options: { mode, isSalvaged } }: ScanNode,
+  { paths, options: { mode } }: ScanNode,
   { opened = [], relationOf }: FoundFormat,
   { conditions, ...options }: ColumnFetchOptions & { readonly conditions: readonly string[] },
 ): Promise<void> {
-  if (isSalvaged === true) return;
   const files = await fetchSources(opened, options);
   let [count, moreLines, example] = [0, 0, ""];
   for (const { path, prepare } of files) {
@@ -52,4 +51,26 @@ export async function reportMalformed(
   const span = moreLines === 0 ? "" : ` of ${count + moreLines} lines`;
   const code = mode === "permissive" ? "TUTTI_CHANGED_DATA" : "TUTTI_DROPPED_DATA";
   raiseWarning({ code, message: hideSecrets(`${paths.join(", ")}: ${what}${span}${example}`), repeats: true });
+}
+
+/** Warns with the number of rows in which `permissive` reads a value as NULL. `checks`: columns, and the conditions that their values fit. */
+export async function reportNulled(
+  { paths }: ScanNode,
+  found: FoundFormat,
+  { checks, ...options }: ColumnFetchOptions & { readonly checks: readonly (readonly [string, string])[] },
+): Promise<void> {
+  const { relationOf, isRecord } = found.checked ?? found;
+  const files = await fetchSources(found.opened ?? [], options);
+  const conditions = [...checks.map(([, fits]) => fits), ...(isRecord === undefined ? [] : [isRecord])];
+  if (conditions.length === 0 || files.length === 0) return;
+  const failed = `CASE ${conditions.map((fits, index) => `WHEN (${fits}) IS NOT TRUE THEN ${index}`).join(" ")} END`;
+  const rows = `SELECT ${failed} AS tutti_failed FROM ${relationOf(files.map(({ path }) => plainName(path)))}`;
+  const [result = []] = await options.engine.rows(`SELECT count(tutti_failed), min(tutti_failed) FROM (${rows})`);
+  const [count = 0, index = 0] = result.map(Number);
+  if (count === 0) return;
+  const [name] = checks[index] ?? [];
+  const example = name === undefined ? "a record that is no JSON object" : `column ${JSON.stringify(name)}`;
+  const what = `permissive read malformed values of ${count} ${count === 1 ? "row" : "rows"} as NULL, for example in ${example}`;
+  const message = hideSecrets(`${paths.join(", ")}: ${what}; to see the first one, pass mode: "failFast"`);
+  raiseWarning({ code: "TUTTI_CHANGED_DATA", message, repeats: true });
 }

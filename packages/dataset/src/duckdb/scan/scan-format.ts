@@ -2,6 +2,7 @@ import { plainName } from "../../files/location.ts";
 import type { DataType } from "../../plan/data-type.ts";
 import { sqlText } from "../../plan/functions/sql-type.ts";
 import type { TextFormat } from "../../plan/codecs/text-format.ts";
+import type { ScanNode } from "../../plan/plan-node.ts";
 import type { EngineConnection } from "../connection/engine-connection.ts";
 import { fetchRanges, type FetchOptions } from "./fetch-ranges.ts";
 import type { ByteRange, RemoteCopies, RemoteCopy } from "../../files/remote-copies.ts";
@@ -90,6 +91,11 @@ export async function fetchSources<File extends ScanFile>(
   return files;
 }
 
+/** Names the files of a scan in a message. */
+export function placeOf({ paths }: ScanNode, [first, second]: readonly ScanFile[]): string {
+  return first !== undefined && second === undefined ? plainName(first.path) : paths.join(", ");
+}
+
 /** Returns the names of the sources that the engine decompresses. */
 export function compressedSources(files: readonly ScanFile[]): readonly string[] {
   return files.map(({ source }) => source).filter(isCompressed);
@@ -108,6 +114,8 @@ export interface FoundFormat {
   readonly relationOf: (files: readonly string[]) => string;
   /** A condition on the relation that is false for the row of a malformed record. undefined: there are no such rows. */
   readonly isRecord?: string;
+  /** The rows as `dropMalformed` sees them, before it drops any. undefined: they are the same in every mode. */
+  readonly checked?: Pick<FoundFormat, "relationOf" | "isRecord">;
   /** Finds the place of a row, by the name of its file or of the copy. undefined: the format has no lines, or the file is not one of these. */
   readonly locate?: (file: string, position: RowPosition) => Promise<ValuePlace | undefined>;
   /** The files on this machine that the engine decompresses: the same ones, or copies of files in other stores. Not for Parquet. */

@@ -21,13 +21,13 @@ import { convertStored } from "./convert-stored.ts";
 import { findCsv } from "./csv-scan.ts";
 import { findDecoded } from "./decoded-scan.ts";
 import { findJson } from "./json-scan.ts";
-import { reportMalformed } from "./malformed-rows.ts";
+import { reportMalformed, reportNulled } from "./malformed-rows.ts";
 import { findParquet } from "./parquet-scan.ts";
 import { withDeclaredNulls } from "./partition-columns.ts";
 import type { FoundColumn, FoundFormat, FoundScan, ScanFile, ScanTools } from "./scan-format.ts";
 import { declaredRules, mayBeAbsent } from "./stored-rules.ts";
-import { plainNode } from "./stored-tree.ts";
-import { isTolerant, readingOf } from "./text-reading.ts";
+import { indexOfStored, plainNode } from "./stored-tree.ts";
+import { droppingMalformed, isTolerant, readingOf } from "./text-reading.ts";
 import { findText } from "./text-scan.ts";
 import { unionAll } from "./union-all.ts";
 
@@ -70,8 +70,10 @@ export async function findScan(scan: ScanNode, found: readonly FoundFile[], tool
     const isCopied = format.isCopied || scan.options["isSpooled"] === true;
     const audit: FoundFormat["audit"] = async (options) => {
       await format.audit?.(options);
-      if (isTolerant(scan) && format.opened !== undefined)
-        await reportMalformed(scan, format, { ...options, conditions: conditionsOf(scan, format) });
+      if (!isTolerant(scan) || format.opened === undefined || scan.options["isSalvaged"] === true) return;
+      await reportMalformed(scan, format, { ...options, conditions: conditionsOf(scan, format) });
+      if (scan.options["mode"] === "permissive")
+        await reportNulled(scan, format, { ...options, checks: checksOf(droppingMalformed(scan), format) });
     };
     return {
       bytes,
@@ -175,14 +177,26 @@ function conditionsOf(scan: ScanNode, found: FoundColumns): string[] {
     const { column } = columnFor(scan, found, field);
     if (column.format === undefined) return [];
     const hasValue = `${castSql(scan, column, field)} IS NOT NULL`;
-    const fits =
-      scan.format === "json"
-        ? fitsJson(column.sql, field.type, readingOf(scan, column.name))
-        : `(${hasValue} OR NOT ${isFilled(column.sql)})`;
     const needsCheck = field.nullable ? field.type.kind !== "string" : isNested(field.type);
-    return [...(field.nullable ? [] : [hasValue]), ...(needsCheck ? [fits] : [])];
+    return [...(field.nullable ? [] : [hasValue]), ...(needsCheck ? [fitsSql(scan, column, field)] : [])];
   });
   return found.isRecord === undefined ? ofValues : [found.isRecord, ...ofValues];
+}
+
+/** Returns, by the name of each converted column, the condition that its value fits. */
+function checksOf(scan: ScanNode, found: FoundColumns): readonly (readonly [string, string])[] {
+  return (scan.schema ?? schemaOfScan(found)).flatMap((field) => {
+    const column = found.columns[indexOfStored(found.columns, field.name)];
+    if (column?.format === undefined || field.type.kind === "string") return [];
+    return [[field.name, fitsSql(scan, column, field)] as const];
+  });
+}
+
+/** Returns the condition that a value of a text file is blank, or fits its type. */
+function fitsSql(scan: ScanNode, column: FoundColumn, field: Field): string {
+  return scan.format === "json"
+    ? fitsJson(column.sql, field.type, readingOf(scan, column.name))
+    : `(${castSql(scan, column, field)} IS NOT NULL OR NOT ${isFilled(column.sql)})`;
 }
 
 function columnFor(scan: ScanNode, { columns }: FoundColumns, field: Field): { readonly column: FoundColumn } {

@@ -11,6 +11,11 @@ export function isTolerant({ options: { mode } }: ScanNode): boolean {
   return mode === "permissive" || mode === "dropMalformed";
 }
 
+/** Returns the scan in the mode that tests every value. */
+export function droppingMalformed(scan: ScanNode): ScanNode {
+  return { ...scan, options: { ...scan.options, mode: "dropMalformed" } };
+}
+
 /** Returns the parameters of the codecs for a column of text files. */
 export function readingOf(scan: ScanNode, column: string): JsonReading & { readonly file: TextRule } {
   const { paths, schema, options, format } = scan;

@@ -57,9 +57,11 @@ export async function encodeFiles(
   const fields = format === "excel" ? schema.map((field) => ({ ...field, type: stringType })) : schema;
   const contentOf = async function* (file: string): AsyncGenerator<Uint8Array> {
     const relation = `${readCall([file])} AS stored(${fields.map((_, index) => `c${index}`).join(", ")})`;
-    const rowCount = Number((await connection.rows(`SELECT count(*) FROM ${relation}`))[0]?.[0]);
+    const longest = format === "excel" ? fields.map((_, index) => `, max(length(c${index}::VARCHAR))`) : [];
+    const [sizes = []] = await connection.rows(`SELECT count(*)${longest.join("")} FROM ${relation}`);
+    const [rowCount = 0, ...lengths] = sizes.map(Number);
     const query = await openQuery(`SELECT ${exchangeColumns(fields)} FROM ${relation}`, fields, { connection });
-    yield* write({ schema, rowCount, batches: batchesOf(query) }, options);
+    yield* write({ schema, rowCount, lengths, batches: batchesOf(query) }, options);
   };
   await rewriteFiles(name, contentOf, signal);
 }

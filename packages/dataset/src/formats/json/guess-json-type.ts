@@ -13,6 +13,12 @@ import {
 } from "../../plan/data-type.ts";
 import type { TextFormat } from "../../plan/codecs/text-format.ts";
 import { createTypeGuess } from "../csv/guess-type.ts";
+import type { StringColumn } from "../text/string-columns.ts";
+
+interface JsonFormat extends TextFormat {
+  /** Gets each key, at any depth, whose values are read as strings. */
+  readonly onStrings?: (column: StringColumn) => void;
+}
 
 /** Objects with more names than this are maps, because their names are data. */
 const namesMax = 200;
@@ -31,7 +37,7 @@ export function guessSparkSchema(rows: readonly object[], format: TextFormat): S
 }
 
 /** Guesses the columns of JSON objects. Strings are dates only in the form of ISO 8601, and never numbers. */
-export function guessJsonSchema(objects: readonly object[], format: TextFormat): Schema {
+export function guessJsonSchema(objects: readonly object[], format: JsonFormat): Schema {
   const values = new Map<string, unknown[]>();
   for (const object of objects) {
     for (const [name, value] of Object.entries(object)) {
@@ -43,25 +49,32 @@ export function guessJsonSchema(objects: readonly object[], format: TextFormat):
   return Array.from(values, ([name, all]) => ({ name, type: typeOf(name, all, format), nullable: true }));
 }
 
-function typeOf(key: string, all: readonly unknown[], format: TextFormat): DataType {
+function typeOf(key: string, all: readonly unknown[], format: JsonFormat): DataType {
   const present = all.filter((value) => value !== null);
   const values = present.some((value) => kindOf(value) === "number") ? present.map(numberIn) : present;
   const [first] = values;
-  if (first === undefined || values.some((value) => kindOf(value) !== kindOf(first))) return stringType;
+  if (first === undefined) return stringType;
+  if (values.some((value) => kindOf(value) !== kindOf(first))) {
+    const texts = values.map((value) => (typeof value === "object" ? kindOf(value) : `${value as string | number}`));
+    format.onStrings?.({ name: key, texts, hasNumbers: values.some((value) => kindOf(value) === "number") });
+    return stringType;
+  }
   switch (kindOf(first)) {
     case "boolean":
       return booleanType;
     case "number":
       return numberType(key, values as (number | bigint)[]);
     case "string":
-      return textType(values as string[], format);
+      return textType(key, values as string[], format);
     case "array":
       return arrayOf(typeOf(key, (values as unknown[][]).flat(), format));
     default: {
-      const fields = guessJsonSchema(values as object[], format);
+      const strings: StringColumn[] = [];
+      const fields = guessJsonSchema(values as object[], { ...format, onStrings: (one) => void strings.push(one) });
       if (fields.length === 0) return stringType;
       const [field] = fields;
       const isMap = fields.length > namesMax && fields.every(({ type }) => type.kind === field?.type.kind);
+      for (const one of isMap ? [] : strings) format.onStrings?.({ ...one, name: `${key}.${one.name}` });
       if (!isMap) return { kind: "struct", fields };
       return mapOf(
         stringType,
@@ -100,8 +113,10 @@ function numberType(key: string, values: readonly (number | bigint)[]): DataType
   return stringType;
 }
 
-function textType(values: readonly string[], format: TextFormat): DataType {
-  const guess = createTypeGuess(format);
-  for (const value of values) if (value !== "") guess.add(value);
-  return isMoment(guess.type) ? guess.type : stringType;
+function textType(name: string, values: readonly string[], format: JsonFormat): DataType {
+  const [guess, texts] = [createTypeGuess(format), values.filter((value) => value !== "")];
+  for (const text of texts) guess.add(text);
+  if (isMoment(guess.type)) return guess.type;
+  format.onStrings?.({ name, texts });
+  return stringType;
 }

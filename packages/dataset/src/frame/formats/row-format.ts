@@ -38,6 +38,8 @@ export interface OpenedRows {
 export interface WrittenRows {
   readonly schema: Schema;
   readonly rowCount: number;
+  /** The length of the longest value of each column. Only for Excel. */
+  readonly lengths: readonly number[];
   /** The rows. For Excel, their values are strings in the spelling of CSV. */
   readonly batches: AsyncIterable<ColumnBatch>;
 }
@@ -67,7 +69,8 @@ export function decimalColumn(
 ): { readonly type: DataType; readonly valueOf: (unscaled: bigint) => unknown } {
   const [zeros, fraction] = [Math.max(0, -scale), Math.max(0, scale)];
   const digits = Math.max(precision + zeros, fraction);
-  const valueOf = (unscaled: bigint): Decimal => createDecimal(unscaled * 10n ** BigInt(zeros), fraction);
+  const valueOf = (unscaled: bigint): Decimal =>
+    createDecimal(zeros === 0 ? unscaled : unscaled * 10n ** BigInt(zeros), fraction);
   return digits > decimalPrecisionMax
     ? { type: stringType, valueOf: (unscaled) => String(valueOf(unscaled)) }
     : { type: boundedDecimal(digits, fraction), valueOf };

@@ -4,10 +4,6 @@ declare module "snappyjs" {
   export function uncompress(bytes: Buffer, bytesMax: number): Buffer;
 }
 
-declare module "lz4js" {
-  export function decompress(frame: Uint8Array): Uint8Array;
-}
-
 declare module "saxen" {
   export class Parser {
     on(event: "openTag", listener: (name: string, attributes: () => Record<string, string>) => void): void;

@@ -116,7 +116,7 @@ export interface FrameReader<S extends Shape = Row> {
   csv(paths: Paths, options?: CsvReadOptions): DataFrame<S>;
   /** Reads one JSON object a line, or an array of objects. */
   json(paths: Paths, options?: JsonReadOptions): DataFrame<S>;
-  /** Reads one sheet of each Excel workbook (xlsx). Needs the packages `fflate` and `saxen`. */
+  /** Reads one sheet of each Excel workbook (xlsx). Needs the package `saxen`. */
   excel(paths: Paths, options?: ExcelReadOptions): DataFrame<S>;
   /** Reads Arrow's IPC files and streams, and Feather 2. Needs the package `apache-arrow`. */
   arrow(paths: Paths, options?: FileReadOptions): DataFrame<S>;

@@ -79,7 +79,7 @@ export interface FrameWriter {
   csv(directory: string, options?: WriteOptions): Promise<WrittenFrame>;
   /** Writes one JSON object a line. `NaN` is a text, because JSON has no number for it. */
   json(directory: string, options?: WriteOptions): Promise<WrittenFrame>;
-  /** Writes a workbook with one sheet. A path that ends with `.xlsx` is a single file. Needs the package `write-excel-file`. */
+  /** Writes a workbook with one sheet. A path that ends with `.xlsx` is a single file. */
   excel(path: string, options?: WriteOptions): Promise<WrittenFrame>;
   /** Writes Arrow's IPC files, without compression. Needs the package `apache-arrow`. */
   arrow(directory: string, options?: WriteOptions): Promise<WrittenFrame>;

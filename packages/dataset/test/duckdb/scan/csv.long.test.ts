@@ -173,7 +173,7 @@ test("a warning names the option for dates and amounts that are read as texts", 
   const warnings: string[] = [];
   const listen = ({ message }: Error): void => void warnings.push(message);
   process.on("warning", listen);
-  await read("day;amount;name\n02/04/2024;1.234,50;1,5 litres\n");
+  await read("day;amount;name\n02/04/2024;1.234,50;Cola 1,5 litres\n");
   await new Promise(setImmediate);
   process.off("warning", listen);
   expect(warnings).toEqual([

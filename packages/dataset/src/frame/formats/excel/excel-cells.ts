@@ -94,10 +94,14 @@ export function encodeString(text: string, column: string): string {
   );
 }
 
-export type WrittenCell = string | number | boolean | null | { readonly value: number; readonly format: string };
+/** undefined: the general format. */
+export function numberFormatOf(type: DataType): string | undefined {
+  if (isMoment(type)) return type.kind === "date" ? "yyyy-mm-dd" : "yyyy-mm-dd hh:mm:ss";
+  return type.kind === "decimal" && type.scale > 0 && type.scale <= 15 ? `0.${"0".repeat(type.scale)}` : undefined;
+}
 
 /** A string is never a formula. A value that no cell of its type holds is a string, with a warning. */
-export function encodeCell(text: string, { name, type }: Field): WrittenCell {
+export function encodeCell(text: string, { name, type }: Field): string | number | boolean {
   const warn = (what: string): void =>
     warnOnce("TUTTI_CHANGED_DATA", `write.excel, column ${JSON.stringify(name)}: ${what}`);
   if (type.kind === "boolean") return text === "true";
@@ -105,18 +109,14 @@ export function encodeCell(text: string, { name, type }: Field): WrittenCell {
     const value = Number(text);
     if (Object.is(value, -0)) warn("negative zero is written as 0");
     const digits = (text.includes(".") ? text.replace(/0+$/, "") : text).replaceAll(/^[-0.]+|\./g, "");
-    if (isExact(type) ? digits.length <= 15 : Number.isFinite(value))
-      return type.kind === "decimal" && type.scale > 0 && type.scale <= 15
-        ? { value, format: `0.${"0".repeat(type.scale)}` }
-        : value;
+    if (isExact(type) ? digits.length <= 15 : Number.isFinite(value)) return value;
     warn("NaN, infinity and exact numbers of more than 15 digits are written as strings");
   } else if (isMoment(type)) {
     const [, day = "", clock = "00:00:00", millis = "", micros = ""] =
       /^(\d{4}-\d\d-\d\d)(?: ([\d:]{8})(\.\d{1,3})?(\d*))?$/.exec(text) ?? [];
     if (day >= "1900") {
       if (micros !== "") warn("timestamps are truncated to milliseconds");
-      const value = Date.parse(`${day}T${clock}${millis}Z`) / dayMs + epochDays.from1900 - (day < "1900-03" ? 1 : 0);
-      return { value, format: type.kind === "date" ? "yyyy-mm-dd" : "yyyy-mm-dd hh:mm:ss" };
+      return Date.parse(`${day}T${clock}${millis}Z`) / dayMs + epochDays.from1900 - (day < "1900-03" ? 1 : 0);
     }
     warn("dates outside the years 1900 to 9999, and times that a change of the clocks repeats, are written as strings");
   } else if (text === "") warn("empty strings are written as empty cells, which are read as NULL");

@@ -9,36 +9,34 @@ import {
   type CellKind,
   type NumberStyle,
 } from "./excel-cells.ts";
+import { PackedStrings, type SheetRow } from "./packed-cells.ts";
 import type { ReadPart } from "./workbook-parts.ts";
-
-/** A row with at least one value or error. The arrays have an item for each cell with a value. */
-export interface SheetRow {
-  /** Its number, from 1. */
-  readonly line: number;
-  readonly columns: number[];
-  readonly kinds: CellKind[];
-  readonly texts: string[];
-}
 
 interface Workbook {
   readonly sheetPart: string;
   readonly is1904: boolean;
   /** True if the writer asks Excel to compute all formulas. */
   readonly isUncomputed: boolean;
-  readonly strings: readonly string[];
+  readonly strings: PackedStrings;
   readonly styles: readonly NumberStyle[];
 }
 
 export type Warn = (what: string) => void;
 
-/** Reads the cells of a sheet. `sheet` is undefined for the first visible one. */
+interface SheetOptions {
+  /** undefined: the first visible one. */
+  readonly sheet: string | undefined;
+  readonly warn: Warn;
+  readonly onRow: (row: SheetRow) => void;
+}
+
+/** Passes on the rows of a sheet while it parses them. */
 export async function readSheet(
   read: ReadPart,
-  sheet: string | undefined,
-  warn: Warn,
-): Promise<{ readonly rows: SheetRow[]; readonly is1904: boolean }> {
+  { sheet, warn, onRow }: SheetOptions,
+): Promise<{ readonly is1904: boolean }> {
   const workbook = await readWorkbook(read, sheet, warn);
-  const rows: SheetRow[] = [];
+  let row: SheetRow | undefined;
   const notes = new Map<string, string>();
   const note = (what: string, place: string = `row ${line}, column ${column + 1}`): void => {
     if (!notes.has(what) && notes.size < 20) notes.set(what, place);
@@ -71,24 +69,28 @@ export async function readSheet(
       if (loss !== undefined) note(`cells with ${loss} are read as NULL`);
       if (hasFormula && stored) hasOnlyZeros = stored === "0" && hasOnlyZeros !== false;
       const [kind, value] = loss === undefined && stored ? decodeCell(stored, { type, style }, workbook) : [];
-      if ((value || loss) && rows.at(-1)?.line !== line) rows.push({ line, columns: [], kinds: [], texts: [] });
+      if (!value && !loss) return;
+      if (row?.line !== line) {
+        if (row !== undefined) onRow(row);
+        row = { line, columns: [], kinds: [], texts: [] };
+      }
       if (kind === undefined || !value) return;
       if (kind === "long" && workbook.styles[style] === "padded")
         note("numbers are read without the leading zeros of their format");
-      const row = rows.at(-1) as SheetRow;
       row.columns.push(column);
       row.kinds.push(kind);
       row.texts.push(value);
     },
   });
   if (!exists) throw new Error(`the workbook lacks its part ${workbook.sheetPart}`);
+  if (row !== undefined) onRow(row);
   for (const [what, place] of notes) warn(`${what}, first in ${place}`);
   if (hasOnlyZeros === true && workbook.isUncomputed)
     warn(
       "all formulas have the saved result 0, which some writers store as a placeholder; open and save the workbook to compute them",
     );
   await warnOfTotals(read, workbook.sheetPart, warn);
-  return { rows, is1904: workbook.is1904 };
+  return { is1904: workbook.is1904 };
 }
 
 async function warnOfTotals(read: ReadPart, sheetPart: string, warn: Warn): Promise<void> {
@@ -111,7 +113,7 @@ function decodeCell(
   if (type === "b") return ["boolean", String(isTrue(stored))];
   if (type === "d" && /^\d{4}-/.test(stored))
     return [stored.length === 10 ? "date" : "timestampNtz", stored.replace("Z", "")];
-  const text = type === "s" ? strings[Number(stored)] : stored;
+  const text = type === "s" ? strings.get(Number(stored)) : stored;
   if (text === undefined) throw new Error(`the workbook lacks its shared string ${stored}`);
   return ["string", text.includes("_x") ? decodeString(text) : text];
 }
@@ -189,7 +191,7 @@ async function readWorkbook(read: ReadPart, wanted: string | undefined, warn: Wa
     throw new DatasetError("not-found", `sheet ${JSON.stringify(wanted)} not found; available: ${available}`);
   if (other !== undefined)
     warn(`only the sheet ${JSON.stringify(sheet.name)} is read; choose one of ${available} with the option sheet`);
-  const strings: string[] = [];
+  const strings = new PackedStrings();
   const { open, close } = createStringReader();
   await read(partOf("sharedStrings"), {
     open,

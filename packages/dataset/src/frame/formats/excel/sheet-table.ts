@@ -1,22 +1,16 @@
 import { warnOnce } from "@tutti/stdx";
+import { throwIfAborted } from "../../../base/aborted.ts";
+import { createPacer } from "../../../base/create-pacer.ts";
 import { hideSecrets } from "../../../base/hide-secrets.ts";
 import { objectBuilder } from "../../../base/object-builder.ts";
-import { createTypeGuess } from "../../../formats/csv/guess-type.ts";
 import { distinctNames } from "../../../formats/csv/sniff-csv.ts";
-import { hintFor } from "../../../formats/text/text-hints.ts";
+import { warnOfStrings } from "../../../formats/text/string-columns.ts";
 import { plainFormat } from "../../../plan/codecs/text-format.ts";
-import {
-  isMoment,
-  isNumeric,
-  nullType,
-  stringType,
-  typeText,
-  type DataType,
-  type Field,
-} from "../../../plan/data-type.ts";
+import { isMoment, nullType, stringType, type DataType, type Field } from "../../../plan/data-type.ts";
 import type { RowFormat } from "../row-format.ts";
 import { commonCellType, declaredNumber, type CellKind } from "./excel-cells.ts";
-import { readSheet, type SheetRow, type Warn } from "./read-sheet.ts";
+import { PackedRows, type SheetRow } from "./packed-cells.ts";
+import { readSheet, type Warn } from "./read-sheet.ts";
 import { openParts } from "./workbook-parts.ts";
 
 const defaultBytesMax = 256 * 1024 * 1024;
@@ -25,6 +19,8 @@ const headRows = 20;
 /** More rows above a header may be data. */
 const titleRowsMax = 2;
 const batchCells = 50_000;
+/** The characters of a column's first cells that are kept for warnings. */
+const sampleChars = 2000;
 
 /** Finds the table in a sheet. All its cells decide the types. */
 export const openSheet: RowFormat["open"] = async (file, options, declared) => {
@@ -32,44 +28,37 @@ export const openSheet: RowFormat["open"] = async (file, options, declared) => {
   const isInferred = declared === undefined && options["inferSchema"] !== false;
   const warn: Warn = (what) => warnOnce("TUTTI_GUESSED_DATA", hideSecrets(`${file.name}: ${what}`));
   const read = await openParts(file, Number(expandedBytesMax));
-  const { rows: filled, is1904 } = await readSheet(read, sheet as string | undefined, warn);
-  const rows = filled.splice(0).filter(({ line }) => line > Number(skipRows ?? 0));
-  const head =
-    header === true ? rows.splice(0, (skipRows === undefined ? titleCountOf(rows, warn) : 0) + 1).at(-1) : undefined;
-  const kinds = new Map(head?.columns.map((column) => [column, new Set<CellKind>()]));
-  for (const row of rows) {
-    for (const [index, column] of row.columns.entries()) {
-      if (!kinds.has(column)) kinds.set(column, new Set());
-      if (row.texts[index] !== nullValue && row.texts[index]?.trim() !== "")
-        kinds.get(column)?.add(row.kinds[index] ?? "string");
-    }
-  }
+  const [rows, top] = [new PackedRows(), [] as SheetRow[]];
+  const onRow = (row: SheetRow): void => {
+    if (row.line <= Number(skipRows ?? 0)) return;
+    // One more row shows that the sheet continues.
+    if (top.length <= headRows) top.push(row);
+    rows.push(row);
+  };
+  const { is1904 } = await readSheet(read, { sheet: sheet as string | undefined, warn, onRow });
+  const start = header === true && top.length > 0 ? (skipRows === undefined ? titleCountOf(top, warn) : 0) + 1 : 0;
+  const head = top.splice(0)[start - 1];
+  const { cells, lines } = await survey(rows, { start, head, nullValue, signal: file.signal });
   // Without a header, only its position names a column, so empty ones count.
-  const width = Math.max(Math.max(...kinds.keys()) + 1, declared?.length ?? 0);
-  if (head === undefined && rows.length > 0 && !kinds.has(0)) warn("column A is empty, so the first column is NULL");
+  const width = Math.max(Math.max(...cells.keys()) + 1, declared?.length ?? 0);
+  if (head === undefined && lines.length > 0 && !cells.has(0)) warn("column A is empty, so the first column is NULL");
   const columns = Array.from({ length: width }, (_, index) => index).filter(
-    (column) => head === undefined || kinds.has(column),
+    (column) => head === undefined || cells.has(column),
   );
-  if (rows.length * columns.length > Number(expandedBytesMax))
+  if (lines.length * columns.length > Number(expandedBytesMax))
     throw new Error(
-      `the sheet expands to ${rows.length} rows of ${columns.length} columns; raise expandedBytesMax, or clear its stray cells`,
+      `the sheet expands to ${lines.length} rows of ${columns.length} columns; raise expandedBytesMax, or clear its stray cells`,
     );
   const names = distinctNames(columns.map((column) => head?.texts[head.columns.indexOf(column)]));
   const schema = names.map((name, index): Field => {
-    const types = isInferred
-      ? Array.from(kinds.get(columns[index] ?? 0) ?? [], (kind): DataType => ({ kind }))
-      : [stringType];
-    const type = types.reduce(commonCellType, nullType);
-    if (type.kind === "string" && types.length > 1)
-      warn(
-        `column ${JSON.stringify(name)} is read as strings, because it mixes ${types.map(typeText).join(" and ")}; pass nullValue, or declare its type with read.schema`,
-      );
-    else if (type.kind === "string" && isInferred && looksTyped(rows, columns[index] ?? 0))
-      warn(
-        `column ${JSON.stringify(name)} has numbers or dates that are stored as text, and is read as strings; declare its type with read.schema, or convert it`,
-      );
-    return { name, type, nullable: true };
+    const types = Array.from(cells.get(columns[index] ?? 0)?.kinds ?? [], (kind): DataType => ({ kind }));
+    return { name, type: isInferred ? types.reduce(commonCellType, nullType) : stringType, nullable: true };
   });
+  const strings = schema.flatMap(({ name, type }, index) =>
+    isInferred && type.kind === "string" ? [{ name, texts: cells.get(columns[index] ?? 0)?.texts ?? [] }] : [],
+  );
+  warnOfStrings(strings, { place: file.name, source: "excel", format: plainFormat });
+  cells.clear();
   const positions = new Map(columns.map((column, index) => [column, index]));
   const wanted = names.map((name, index) =>
     head === undefined ? declared?.[index] : declared?.find((field) => field.name.toLowerCase() === name.toLowerCase()),
@@ -85,14 +74,13 @@ export const openSheet: RowFormat["open"] = async (file, options, declared) => {
   let isRead = false;
   return {
     schema,
-    lines: Uint32Array.from(rows, ({ line }) => line),
+    lines,
     async *read(again) {
       // The first read releases the cells.
       if (isRead) return yield* (await openSheet(again, options, declared)).read(again);
       isRead = true;
-      const [all, build, size] = [rows.splice(0), objectBuilder(names), Math.ceil(batchCells / names.length)];
-      for (let start = 0; start < all.length; start += size) {
-        const batch = all.slice(start, start + size);
+      const build = objectBuilder(names);
+      for (const batch of rows.batches(start, Math.ceil(batchCells / names.length))) {
         const values = names.map(() => new Array<string | undefined>(batch.length));
         for (const [at, row] of batch.entries())
           for (const [index, text] of row.texts.entries()) {
@@ -101,15 +89,52 @@ export const openSheet: RowFormat["open"] = async (file, options, declared) => {
           }
         yield build(values, batch.length);
       }
+      rows.release();
     },
   };
 };
 
-function looksTyped(rows: readonly SheetRow[], column: number): boolean {
-  const texts = rows.slice(0, headRows).flatMap((row) => row.texts[row.columns.indexOf(column)] ?? []);
-  const guess = createTypeGuess(plainFormat);
-  for (const text of texts) guess.add(text);
-  return isNumeric(guess.type) || isMoment(guess.type) || hintFor(texts, plainFormat) !== undefined;
+interface ColumnCells {
+  readonly kinds: Set<CellKind>;
+  /** The first values, and the first one of each kind. */
+  readonly texts: string[];
+  chars: number;
+}
+
+interface SurveyOptions {
+  /** The position of the first row of data. */
+  readonly start: number;
+  readonly head: SheetRow | undefined;
+  readonly nullValue: unknown;
+  readonly signal: AbortSignal | undefined;
+}
+
+/** Returns the cells of each column that has a name or a value, and the number of each row. */
+async function survey(
+  rows: PackedRows,
+  { start, head, nullValue, signal }: SurveyOptions,
+): Promise<{ readonly cells: Map<number, ColumnCells>; readonly lines: Uint32Array }> {
+  const empty = (): ColumnCells => ({ kinds: new Set(), texts: [], chars: 0 });
+  const cells = new Map(head?.columns.map((column) => [column, empty()]));
+  const add = (column: number, kind: CellKind = "string", text: string = ""): void => {
+    if (!cells.has(column)) cells.set(column, empty());
+    const own = cells.get(column) as ColumnCells;
+    if ((own.chars >= sampleChars && own.kinds.has(kind)) || text === nullValue || text.trim() === "") return;
+    own.kinds.add(kind);
+    own.texts.push(text);
+    own.chars += text.length;
+  };
+  const [lines, pace] = [new Uint32Array(rows.count - start), createPacer()];
+  let count = 0;
+  for (const batch of rows.batches(start)) {
+    throwIfAborted(signal);
+    for (const { line, columns, kinds, texts } of batch) {
+      lines[count++] = line;
+      for (const [index, column] of columns.entries()) add(column, kinds[index], texts[index]);
+    }
+    await pace();
+  }
+  return { cells, lines };
 }
 
 /** Counts the rows above the header: those with one cell, or narrower ones that an empty row sets apart. Warns if they may be data. */

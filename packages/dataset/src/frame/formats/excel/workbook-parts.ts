@@ -3,8 +3,7 @@ import { createPacer } from "../../../base/create-pacer.ts";
 import { missingPeer } from "../../../base/missing-peer.ts";
 import { otherFormatError } from "../../../formats/file-signature.ts";
 import type { FormatFile } from "../row-format.ts";
-
-export const excelPeers = "fflate saxen write-excel-file";
+import { readZip } from "./zip-archive.ts";
 
 /** Names of elements and attributes have no prefixes. */
 export interface XmlListener {
@@ -16,14 +15,12 @@ export interface XmlListener {
 /** Parses a part of a workbook. False: it does not exist. */
 export type ReadPart = (name: string, listener: XmlListener) => Promise<boolean>;
 
-const sliceBytes = 256 * 1024;
-
 /** Opens the zip archive of a workbook. The parts that are read may together expand to `bytesMax`. */
 export async function openParts(
   { name: file, reader, bytes, signal }: FormatFile,
   bytesMax: number,
 ): Promise<ReadPart> {
-  const [{ unzipSync }, { Parser }] = await importReaders();
+  const { Parser } = await importParser();
   const start = await reader.read(0, 16);
   if (start.toString("latin1", 0, 2) !== "PK")
     throw (
@@ -37,21 +34,13 @@ export async function openParts(
       );
   };
   checkSize(bytes);
-  const archive = await reader.read(0, bytes);
+  const entries = await readZip(reader, bytes);
   const pace = createPacer();
   let expandedBytes = 0;
   return async (name, listener) => {
-    // The library never expands an entry beyond the size that the archive states.
-    const [content] = Object.values(
-      unzipSync(archive, {
-        filter(entry) {
-          const isWanted = entry.name.replaceAll("\\", "/").toLowerCase() === name.toLowerCase();
-          if (isWanted) checkSize((expandedBytes += entry.originalSize));
-          return isWanted;
-        },
-      }),
-    );
-    if (content === undefined) return false;
+    const entry = entries.findLast((one) => one.name.replaceAll("\\", "/").toLowerCase() === name.toLowerCase());
+    if (entry === undefined) return false;
+    checkSize((expandedBytes += entry.bytes));
     const parser = new Parser();
     let [text, depth] = ["", 0];
     parser.on("openTag", (tag, attributes) => {
@@ -69,24 +58,24 @@ export async function openParts(
       depth -= 1;
       listener.close?.(withoutPrefix(tag), text);
     });
-    const decoder = new TextDecoder(content[0] === 0xff ? "utf-16le" : "utf-8", { fatal: true });
-    for (let at = 0; at < content.length; at += sliceBytes) {
+    let decoder: InstanceType<typeof TextDecoder> | undefined;
+    for await (const chunk of entry.read()) {
       throwIfAborted(signal);
-      parser.write(decoder.decode(content.subarray(at, at + sliceBytes), { stream: true }));
+      decoder ??= new TextDecoder(chunk[0] === 0xff ? "utf-16le" : "utf-8", { fatal: true });
+      parser.write(decoder.decode(chunk, { stream: true }));
       await pace();
     }
-    if (depth !== 0)
-      throw new Error(`the part ${name} of the workbook is truncated, or larger than the archive states`);
+    if (depth !== 0) throw new Error(`the part ${name} of the workbook is truncated`);
     parser.end();
     return true;
   };
 }
 
-async function importReaders(): Promise<readonly [typeof import("fflate"), typeof import("saxen")]> {
+async function importParser(): Promise<typeof import("saxen")> {
   try {
-    return [await import("fflate"), await import("saxen")];
+    return await import("saxen");
   } catch (thrown) {
-    throw missingPeer("Excel", excelPeers, thrown);
+    throw missingPeer("read.excel", "saxen", thrown);
   }
 }
 

@@ -1,0 +1,59 @@
+// The ways in which people write numbers and dates. They only cause warnings, and never decide a type or a value.
+
+/** `missing`: a word for NULL. `total`: the label of a row of totals. `code`: digits that a number would not keep. */
+export type Spelling = "number" | "date" | "missing" | "total" | "code" | "text";
+
+const digits = String.raw`(?:\d+(?:[.,]\d*)?(?:[eE][+-]?\d{1,3})?|[.,]\d+|[1-9]\d{0,2}(?:(?:,\d\d)*(?:[,'’\s]\d{3})+(?:[.,]\d+)?|(?:\.\d{3}){1,2}|(?:\.\d{3})+,\d+))`;
+const currency = String.raw`(?:[A-Z]{0,2}\p{Sc}|USD|EUR|GBP|CHF|JPY|CNY|INR|CAD|AUD|BRL|SEK|NOK|DKK|PLN|kr\.?|zł|Kč)`;
+const unit = String.raw`(?:\s?(?:${currency}|[%‰]|°[CF]?|[kmc]?[gml][²³]?|lbs?|oz|ft|m?s|min|h|k|[kKMGT]i?B|[kM]Wh?)|\s(?:\p{Ll}[\p{Ll}/]*\.?|[LWVKM]))`;
+const amount = String.raw`[-+−–<>~]?(?:${currency}\s*)?(?:[-−]?${digits}-?|\(${digits}\))${unit}?`;
+
+const month = String.raw`(?:jan(?:uary?)?|feb(?:ruary?)?|mar(?:ch)?|märz?|apr(?:il)?|ma[yi]|jun[ei]?|jul[yi]?|aug(?:ust)?|sep(?:t|tember)?|o[ck]t(?:ober)?|nov(?:ember)?|de[cz](?:ember)?)\.?`;
+const day = String.raw`(?:0?[1-9]|[12]\d|3[01])(?:st|nd|rd|th)?`;
+const year = String.raw`(?:[12]\d)?\d\d`;
+const dates = [
+  // `1.2.10` is a version.
+  String.raw`(?!\d\.\d+\.\d\d$|\d+\.\d\.\d\d$)${day}[./-]${day}[./-]${year}`,
+  String.raw`\d{4}[./-]${day}[./-]${day}`,
+  String.raw`(?:${day}\.?[ /-]?)?${month},?[ /-]?${year}`,
+  String.raw`${month} ${day},? ${year}`,
+];
+const weekday = String.raw`(?:mon|tue|wed|thu|fri|sat|sun)[a-z]*,? `;
+const time = String.raw`(?:,? |[T:])\d\d?:\d\d[\d:.,]*(?:\s?[a-z]{1,4}){0,2}(?: ?[+-][\d:]+)?`;
+
+const forms: readonly (readonly [Spelling, RegExp])[] = [
+  ["code", /^(?:0\d+|\+[\d ]{7,}|\d{16,})$/],
+  ["number", new RegExp(String.raw`^(?:${amount}|\(${amount}\))$`, "u")],
+  ["date", new RegExp(`^(?:${weekday})?(?:${dates.join("|")})(?:${time})?$`, "i")],
+  ["missing", /^(?:#?n[/.]?a\.?|nan|null|none|nil|missing|unknown|\\N|[-–—?.]+|#[a-z/0]+[!?])$/i],
+  ["total", /^(?:(?:grand |sub)?totals?|sum|summe|gesamt):?$/i],
+];
+
+/** No number or date is longer. */
+const charsMax = 60;
+
+/** Classifies a string without spaces at its ends. */
+export function spellingOf(text: string): Spelling {
+  return text.length > charsMax ? "text" : (forms.find(([, form]) => form.test(text))?.[0] ?? "text");
+}
+
+/** Returns a likely pattern for a date. The day comes before the month, unless one of `others` rules that out. */
+export function datePatternOf(text: string, others: readonly string[]): string {
+  const isMonthFirst = others.some((other) => Number(/^\d\d?[./-](\d\d)/.exec(other)?.[1]) > 12);
+  const [, date = "", clock = ""] = /^(.*?)((?:,? |[T:])\d\d?:\d\d.*)?$/.exec(text) ?? [];
+  const numbers = date.match(/\d+/g) ?? [];
+  const ofThree = numbers[0]?.length === 4 ? ["y", "M", "d"] : isMonthFirst ? ["M", "d", "y"] : ["d", "M", "y"];
+  const fields = numbers.length === 3 ? ofThree : ["d", "y"].slice(-numbers.length);
+  const ofDate = date.replaceAll(/\d+|\p{L}+/gu, (part) => {
+    if (/\d/.test(part)) return fields.shift()?.replace("y", "y".repeat(part.length)) ?? "";
+    if (part.length < 3) return `'${part}'`;
+    return (new RegExp(month, "i").test(part) ? "M" : "E").repeat(Math.min(4, part.length));
+  });
+  const times = [/[ap]m/i.test(clock) ? "h" : "H", "mm", "ss"];
+  const ofClock = clock.replaceAll(/[+-][\d:]+|\d+|[a-z]+/gi, (part) => {
+    if (/^\d/.test(part)) return times.shift() ?? "S".repeat(part.length);
+    if (/^[+Z-]/.test(part)) return part.length === 5 ? "XX" : "XXX";
+    return part === "T" ? "'T'" : /^[ap]m$/i.test(part) ? "a" : "z";
+  });
+  return ofDate + ofClock;
+}

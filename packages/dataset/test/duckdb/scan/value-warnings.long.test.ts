@@ -1,0 +1,61 @@
+import { expect, test } from "vitest";
+import { struct, t } from "../../../src/index.ts";
+import { openWithFolder } from "../../open-with-folder.ts";
+
+const { tutti } = await openWithFolder({ failOnWarnings: ["TUTTI_GUESSED_DATA", "TUTTI_CHANGED_DATA"] });
+const formats = ["csv", "excel", "json"] as const;
+const fileOf = (format: (typeof formats)[number], values: readonly (string | null)[]): Promise<Uint8Array> =>
+  tutti.createDataFrame(values.map((v) => ({ id: 1, v }))).write.toBuffer(format);
+const permissive = { mode: "permissive" } as const;
+
+test.each(formats)("dates that stay strings in %s cause a warning, unless they are declared", async (format) => {
+  const bytes = await fileOf(format, ["9 Feb 2024", "12 Mar 2024"]);
+  await expect(tutti.read[format](bytes).count()).rejects.toThrow('column "v": "9 Feb 2024" is read as a string');
+  expect(
+    await tutti.read
+      .schema(struct({ v: t.string }))
+      [format](bytes)
+      .count(),
+  ).toBe(2);
+});
+
+test("one word late in the sample is named, and its remedy ends the warning", async () => {
+  const bytes = Buffer.from(`id,v\n${"1,9\n".repeat(5000)}2,n/a\n`);
+  await expect(tutti.read.csv(bytes).count()).rejects.toThrow('nullValue: "n/a"');
+  expect(await tutti.read.csv(bytes, { nullValue: "n/a" }).first()).toEqual({ id: 1n, v: 9n });
+});
+
+test("a word among numbers of JSON causes a warning", async () => {
+  await expect(tutti.read.json(Buffer.from('[{"v":9},{"v":"n/a"}]')).count()).rejects.toThrow('column "v": "n/a"');
+});
+
+test("the pattern that a warning suggests reads the dates", async () => {
+  const bytes = await fileOf("csv", ["9 Feb 2024", "12 Mar 2024"]);
+  await expect(tutti.read.csv(bytes).count()).rejects.toThrow('"d MMM yyyy"');
+  const rows = await tutti.read.csv(bytes, { dateFormat: "d MMM yyyy" }).select("v").collect();
+  expect(rows).toEqual([{ v: new Date("2024-02-09") }, { v: new Date("2024-03-12") }]);
+});
+
+test("nested dates of JSON are named by their path", async () => {
+  await expect(tutti.read.json(Buffer.from('{"a":[{"b":"31.01.2024"}]}')).count()).rejects.toThrow('column "a.b"');
+});
+
+test.each(formats)("permissive counts the values of %s that it reads as NULL", async (format) => {
+  const reader = tutti.read.schema(struct({ v: t.date.nullable() }));
+  const read = async (...values: (string | null)[]) =>
+    reader[format](await fileOf(format, values), permissive).collect();
+  expect(await read("2024-01-01", null)).toHaveLength(2);
+  await expect(read("2024-01-01", "soon", "never")).rejects.toMatchObject({
+    warningCode: "TUTTI_CHANGED_DATA",
+    message: expect.stringMatching(/2 rows as NULL.*column "v"/) as string,
+  });
+});
+
+test.each([
+  ['{"v":[1,"x"]}', 'column "v"'],
+  ['{"v":5}', 'column "v"'],
+  ['{"v":[1', "no JSON object"],
+])("permissive warns of the line %s", async (line, what) => {
+  const reader = tutti.read.schema(struct({ v: t.array(t.int).nullable() }));
+  await expect(reader.json(Buffer.from(`{"v":[1]}\n${line}\n{}\n`), permissive).collect()).rejects.toThrow(what);
+});

@@ -1,0 +1,69 @@
+import { withWarningSink } from "@tutti/stdx";
+import { expect, test } from "vitest";
+import { warnOfStrings } from "../../../src/formats/text/string-columns.ts";
+import { plainFormat } from "../../../src/plan/codecs/text-format.ts";
+
+function warningsOf(values: string, names = ["v"], source: "csv" | "excel" | "json" = "csv"): string[] {
+  const warnings: string[] = [];
+  const columns = names.map((name) => ({ name, texts: values.split("|") }));
+  withWarningSink(
+    ({ message }) => void warnings.push(message),
+    () => warnOfStrings(columns, { place: "file", source, format: plainFormat }),
+  );
+  return warnings;
+}
+
+test.each([
+  ["9.50|1,200.50|80.00", "1,200.50", 'option thousands: ","'],
+  ["9|1.200,50", "1.200,50", 'decimal: "," and thousands: "."'],
+  ["9|1,200", "1,200", 'thousands: ",", or decimal: ","'],
+  ["9|1'200", "1'200", `thousands: "'"`],
+  ["NA|NA|NA|7", "NA", 'nullValue: "NA"'],
+  ["1|2|3|-|soon", "-", "permissive"],
+  ["1|$2.50", "$2.50", "regexpReplace"],
+  ["12,50 €|3 EUR", "12,50 €", "regexpReplace"],
+  ["5 kg|7kg|8%", "5 kg", "regexpReplace"],
+  ["30|(1,200.00)", "(1,200.00)", "regexpReplace"],
+  ["2024-01-01|Total", "Total", "filter it out"],
+  ["2024-01-01|n/a", "n/a", "nullValue"],
+  ["9 Feb 2024", "9 Feb 2024", 'dateFormat, such as "d MMM yyyy"'],
+  ["March 3, 2024", "March 3, 2024", '"MMMM d, yyyy"'],
+  ["1/2/24 8:30 PM|1/13/24 9:00 AM", "1/2/24 8:30 PM", 'timestampFormat, such as "M/d/yy h:mm a"'],
+])("the warning for %s names %s and the remedy", (values, value, remedy) => {
+  const warnings = warningsOf(values);
+  expect(warnings).toEqual([expect.stringContaining(`column "v": "${value}" is read as a string`)]);
+  expect(warnings[0]).toContain(remedy);
+});
+
+test.each([
+  ["v", "10115|80331|01067|n/a"],
+  ["v", "536365|536366|C536379"],
+  ["v", "94105|10001|10001-1234"],
+  ["v", "12345678901234567890|+4930123456"],
+  ["v", "192.168.100.200|10.100.100.100"],
+  ["v", "1.2.10|2.10.11"],
+  ["v", "12 Main Street|5 Broadway"],
+  ["v", "12A|14C"],
+  ["v", "May|June|April"],
+  ["v", "1984|Emma|Dune"],
+  ["v", "n/a|-"],
+  ["customerID", "1|2|guest"],
+  ["Postal Code", "10115|80331|n/a"],
+])("the column %s with %s causes no warning", (name, values) => {
+  expect(warningsOf(values, [name])).toEqual([]);
+});
+
+test("a row of totals causes a warning even among ids", () => {
+  expect(warningsOf("1|2|Total", ["id"])).toHaveLength(1);
+});
+
+test("numbers that are stored as text warn in a sheet, unless they are codes, but not in JSON", () => {
+  expect(warningsOf("9.5|120", ["v"], "excel")).toEqual([expect.stringContaining("read.schema")]);
+  expect(warningsOf("10115|80331", ["v"], "excel")).toEqual([]);
+  expect(warningsOf("9.5|120", ["v"], "json")).toEqual([]);
+});
+
+test("the columns after the tenth share one warning", () => {
+  const names = Array.from({ length: 12 }, (_, index) => `v${index}`);
+  expect(warningsOf("1|NA", names).slice(10)).toEqual([expect.stringContaining('"v10", "v11"')]);
+});

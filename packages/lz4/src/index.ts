@@ -1,0 +1,1 @@
+export { decompressLz4, storedBit } from "./decompress-lz4.ts";
