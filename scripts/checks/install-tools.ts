@@ -18,6 +18,7 @@ const tools = {
   },
   mvn: { probe: ["mvn", "-version"], debian: "maven" },
   openssl: { probe: ["openssl", "version"], debian: "openssl" },
+  soffice: { probe: ["soffice", "--version"], debian: "libreoffice-calc-nogui" },
   strace: { probe: ["strace", "-V"], debian: "strace" },
   venv: { probe: ["python3", "-c", "import ensurepip, venv"], debian: "python3-venv" },
   wine: { probe: ["test", "-x", "/usr/lib/wine/wine64"], debian: "wine" },

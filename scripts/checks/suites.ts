@@ -58,9 +58,10 @@ export const suites: readonly Suite[] = [
   {
     kind: "interop",
     name: "formats",
-    about: "Excel, Arrow and Avro files to and from openpyxl, pyarrow and fastavro",
+    about:
+      "each file format and compression of polars, pyarrow, Spark and others; workbooks in calamine and LibreOffice",
     program: "packages/dataset/test/frame/formats/peers/main.ts",
-    tools: ["venv"],
+    tools: ["venv", "javac", "mvn", "soffice"],
     nightly: "",
   },
   {

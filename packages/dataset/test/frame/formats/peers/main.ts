@@ -1,17 +1,22 @@
-// Reads the files of openpyxl, XlsxWriter, pyarrow and fastavro, and lets them read ours. It has no flags.
+// Reads the files of polars, pyarrow, Spark, fastavro and spreadsheets, and lets peers read ours. It has no flags.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { mkdtemp, rm } from "node:fs/promises";
+import { mkdir, mkdtemp, readdir, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { pathToFileURL } from "node:url";
 import { createTally, fetchFromPypi } from "@tutti/testkit";
 import { createContext, decimal, interval, timestamp } from "../../../../src/index.ts";
+import { plainFrame, plainRows } from "../plain-rows.ts";
+import { writeWithSpark } from "./write-with-spark.ts";
 
 const python = fetchFromPypi("formats", [
   "openpyxl==3.1.5",
   "xlsxwriter==3.3.7",
   "pyarrow==27.0.0",
   "fastavro[snappy,zstandard]==1.14.0",
+  "polars==2.2.0",
+  "python-calamine==0.11.0",
 ]);
 const folder = await mkdtemp(path.join(tmpdir(), "tutti-formats-"));
 const file = (name: string): string => path.join(folder, name);
@@ -19,7 +24,37 @@ const peer = (command: string, ...args: readonly string[]): void =>
   void execFileSync(python, [path.join(import.meta.dirname, "peer.py"), command, folder, ...args]);
 const tutti = createContext({ timeZone: "America/New_York" });
 const tally = createTally();
+const plain = plainRows(20_000);
+await plainFrame(tutti, plain.length).write.parquet(file("plain.parquet"), { singleFile: true });
+await mkdir(file("each"));
 peer("write");
+await writeWithSpark(file("plain.parquet"), file("each"));
+
+const unsupported = /^spark-(?:(?:bzip2|xz)\.avro|(?:bzip2|deflate|lz4|snappy)\.(?:csv|json))$/;
+for (const name of await readdir(file("each"))) {
+  const format = name.split(".")[1] as "parquet" | "csv" | "json" | "arrow" | "avro" | "excel";
+  const read = (): Promise<unknown[]> => tutti.read[format](file(`each/${name}`)).collect();
+  if (unsupported.test(name)) {
+    // The path of the file must not count as the name of its compression.
+    const message = new RegExp(`\\s"?${name.split(/[-.]/)[1]}`, "i");
+    await tally.check(`Tutti rejects ${name} by name`, () => assert.rejects(read, { code: "unreadable", message }));
+  } else
+    await tally.check(`Tutti reads ${name}`, async () => {
+      const found = await read();
+      assert.equal(found.length, plain.length);
+      for (const [index, one] of found.entries()) assert.deepEqual(one, plain[index]);
+    });
+}
+
+await plainFrame(tutti, plain.length).write.excel(file("plain.xlsx"));
+for (const reader of ["openpyxl", "calamine"])
+  await tally.check(`${reader} reads a workbook with shared and inline strings`, () => peer("read", reader));
+
+await tally.check("LibreOffice opens Tutti's workbook, and saves the same values", async () => {
+  const flags = [`-env:UserInstallation=${pathToFileURL(file("profile")).href}`, "--headless", "--convert-to", "xlsx"];
+  execFileSync("soffice", [...flags, "--outdir", file("saved"), file("plain.xlsx")], { timeout: 300_000 });
+  assert.deepEqual(await tutti.read.excel(file("saved/plain.xlsx")).collect(), plain);
+});
 
 const at = timestamp("1969-12-31T23:59:59.123456Z");
 const row = {

@@ -1,8 +1,8 @@
 """`write DIR` writes files with each peer. `read DIR FORMAT` checks the file that Tutti has written from them."""
-import sys, uuid
+import sys, uuid, zipfile
 from datetime import date, datetime, time, timedelta, timezone
 from decimal import Decimal
-import fastavro, openpyxl, pyarrow as pa, pyarrow.feather, xlsxwriter
+import fastavro, openpyxl, polars as pl, pyarrow as pa, pyarrow.csv, pyarrow.feather, pyarrow.parquet, python_calamine, xlsxwriter
 from openpyxl.utils.datetime import CALENDAR_MAC_1904
 
 command, folder = sys.argv[1:3]
@@ -26,7 +26,40 @@ def write_avro(name, schema, values, **options):
         fastavro.writer(file, schema, values, **options)
 
 
+def write_each():
+    """Writes the rows of `plain.parquet` in each format and compression, as `WRITER-COMPRESSION.FORMAT`."""
+    plain = pa.parquet.read_table(f"{folder}/plain.parquet")
+    frame, each = pl.from_arrow(plain), f"{folder}/each"
+    for codec in ["uncompressed", "snappy", "gzip", "brotli", "lz4", "zstd"]:
+        frame.write_parquet(f"{each}/polars-{codec}.parquet", compression=codec)
+        pa.parquet.write_table(plain, f"{each}/pyarrow-{codec}.parquet", compression=codec.replace("uncompressed", "none"))
+    for codec in ["uncompressed", "lz4", "zstd"]:
+        frame.write_ipc(f"{each}/polars-{codec}.arrow", compression=codec)
+        frame.write_ipc_stream(f"{each}/polars-stream-{codec}.arrow", compression=codec)
+        frame.cast({"constructor": pl.Categorical}).write_ipc(f"{each}/polars-categories-{codec}.arrow", compression=codec)
+        options = pa.ipc.IpcWriteOptions(compression=None if codec == "uncompressed" else codec)
+        for name, new in dict(file=pa.ipc.new_file, stream=pa.ipc.new_stream).items():
+            with new(f"{each}/pyarrow-{name}-{codec}.arrow", plain.schema, options=options) as writer:
+                writer.write_table(plain)
+    for codec in ["uncompressed", "snappy", "deflate"]:
+        frame.write_avro(f"{each}/polars-{codec}.avro", compression=codec)
+    for codec, ending in dict(uncompressed="", gzip=".gz", zstd=".zst").items():
+        frame.write_csv(f"{each}/polars-{codec}.csv{ending}", compression=codec)
+        frame.write_ndjson(f"{each}/polars-{codec}.json{ending}", compression=codec)
+        with pa.output_stream(f"{each}/pyarrow-{codec}.csv{ending}") as stream:
+            pa.csv.write_csv(plain, stream)
+    frame.write_json(f"{each}/polars-array.json")
+    with xlsxwriter.Workbook(f"{each}/polars-deflate.excel", dict(strings_to_formulas=False)) as book:
+        frame.write_excel(book)
+    with zipfile.ZipFile(f"{each}/polars-deflate.excel") as source, zipfile.ZipFile(f"{each}/zip64-stored.excel", "w") as target:
+        limit, zipfile.ZIP64_LIMIT = zipfile.ZIP64_LIMIT, 0
+        for name in source.namelist():
+            target.writestr(name, source.read(name))
+    zipfile.ZIP64_LIMIT = limit
+
+
 def write():
+    write_each()
     for compression in ["uncompressed", "lz4", "zstd"]:
         pa.feather.write_feather(table, f"{folder}/{compression}.arrow", compression=compression, chunksize=15_000)
     with pa.ipc.new_stream(f"{folder}/stream.arrow", table.schema) as writer:
@@ -76,6 +109,12 @@ def read(format):
             with open(f"{folder}/ours-{compression}.avro", "rb") as file:
                 reader = fastavro.reader(file)
                 assert reader.codec == codec and list(reader) == rows, compression
+    elif format in ("openpyxl", "calamine"):
+        name, plain = f"{folder}/plain.xlsx", pl.read_parquet(f"{folder}/plain.parquet")
+        found = openpyxl.load_workbook(name).active.values if format == "openpyxl" else python_calamine.load_workbook(name).get_sheet_by_index(0).to_python()
+        def value(cell): return cell.date() if isinstance(cell, datetime) else None if cell == "" else cell
+        for one, expected in zip(found, [tuple(plain.columns), *plain.rows()], strict=True):
+            assert tuple(map(value, one)) == expected, one
     else:
         sheet = openpyxl.load_workbook(f"{folder}/ours.xlsx")["May & June"]
         assert list(sheet.values) == cells, list(sheet.values)
