@@ -3,6 +3,7 @@ import { decimal, interval, struct, t, timestamp } from "../../src/index.ts";
 import { rowsInMemory } from "../../src/frame/rows/rows-in-memory.ts";
 import type { Schema } from "../../src/plan/data-type.ts";
 import { columnsOfArrow } from "../../src/spark/arrow-columns.ts";
+import { decodeTypedBlock, encodeTypedBlock } from "../../src/spark/javascript/worker/typed-block.ts";
 import { rowsToArrow } from "../../src/spark/rows-to-arrow.ts";
 
 /** Sends rows through Arrow and reads them again. */
@@ -56,6 +57,9 @@ test("values of all types come back as they were", () => {
   };
   const other = { ...row, flag: null, number: null, text: null, money: null, list: [], map: new Map() };
   expect(returned([row, other, row], schema)).toEqual([row, other, row]);
+  const held = rowsInMemory([row, other, row], schema);
+  const block = new Uint8Array(Buffer.concat(encodeTypedBlock(held, schema)));
+  expect(decodeTypedBlock(block, schema).columns.map((column) => Array.from(column))).toEqual(held.columns);
 });
 
 test("texts of ASCII and others are the same texts", () => {

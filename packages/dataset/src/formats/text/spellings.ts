@@ -52,7 +52,7 @@ export function datePatternOf(text: string, others: readonly string[]): string {
   const times = [/[ap]m/i.test(clock) ? "h" : "H", "mm", "ss"];
   const ofClock = clock.replaceAll(/[+-][\d:]+|\d+|[a-z]+/gi, (part) => {
     if (/^\d/.test(part)) return times.shift() ?? "S".repeat(part.length);
-    if (/^[+Z-]/.test(part)) return part.length === 5 ? "XX" : "XXX";
+    if (/^[+Z-]/.test(part)) return "X".repeat(part.length === 5 ? 2 : 3);
     return part === "T" ? "'T'" : /^[ap]m$/i.test(part) ? "a" : "z";
   });
   return ofDate + ofClock;
