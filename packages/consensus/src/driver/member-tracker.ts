@@ -37,9 +37,10 @@ export class MemberTracker {
    * Members to keep links to: those of the newest configuration in the log and of the last applied one, so that a
    * removed member learns about it. Empty if this member was removed itself. One that waits to be added keeps its links.
    */
-  get peers(): readonly NodeId[] {
+  peers({ mayReturn = false }: { readonly mayReturn?: boolean } = {}): readonly NodeId[] {
     const all = new Set([...membersOf(this.#logged), ...membersOf(this.#applied)]);
-    if (!this.wasMember && !all.has(this.#id)) for (const listed of membersOf(this.#initial)) all.add(listed);
+    if ((mayReturn || !this.wasMember) && !all.has(this.#id))
+      for (const listed of membersOf(this.#initial)) all.add(listed);
     return all.delete(this.#id) ? [...all] : [];
   }
 

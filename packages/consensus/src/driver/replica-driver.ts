@@ -212,11 +212,11 @@ export class ReplicaDriver implements Replica {
   }
 
   get #peers(): readonly NodeId[] {
-    return [...new Set([...this.#members.peers, ...this.#keeper.candidates])];
+    return [...new Set([...this.#members.peers(this.#keeper), ...this.#keeper.candidates])];
   }
 
   get #isRemoved(): boolean {
-    return this.#members.wasMember && this.#members.isOutside;
+    return this.#members.wasMember && this.#members.isOutside && !this.#keeper.mayReturn;
   }
 
   #explain(): string | undefined {
@@ -317,7 +317,10 @@ export class ReplicaDriver implements Replica {
     const successor = this.#progress.isMachineStuck ? this.#chooseSuccessor() : undefined;
     if (successor !== undefined) this.#feed({ kind: "handOver", to: successor });
     this.#keeper.tick();
-    if (this.#isRemoved) this.#calls.tickRemoval();
+    if (this.#isRemoved) {
+      this.#links.setPeers(this.#peers);
+      this.#calls.tickRemoval();
+    }
     this.#step({ kind: "tick" });
     this.#writer.tick();
   }

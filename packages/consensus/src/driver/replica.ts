@@ -81,7 +81,7 @@ export interface ReplicaStatus extends CoreStatus {
   readonly applied: Zxid;
   /** On the leader: the progress of each member that is in contact with it. Empty on other replicas. */
   readonly followers: readonly FollowerStatus[];
-  /** True if this replica was a member, and has applied a configuration without it. */
+  /** True if this replica was a member, and has applied a configuration without it. A removal by edited lists lasts until its restart. */
   readonly isRemoved: boolean;
   /** Id of the history in the directory, like etcd's cluster ID. undefined: the ensemble has not stored one yet. */
   readonly historyId: string | undefined;

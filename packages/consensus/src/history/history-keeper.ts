@@ -50,6 +50,8 @@ export class HistoryKeeper {
   #checkedAddress: string | undefined;
   /** The members when this run first had a leader. A later change is no mistake in the options. */
   #joinedWith: Members | undefined;
+  /** True if this run has had a leader while it was a member. */
+  #hasServed = false;
   /** Set while the first write of a growing member waits for the listed members. */
   #probation: PromiseWithResolvers<void> | undefined;
 
@@ -64,6 +66,11 @@ export class HistoryKeeper {
   get candidates(): readonly NodeId[] {
     const { id, listed } = this.#parts;
     return this.#isGrowing() ? listed.voters.filter((other) => other !== id) : [];
+  }
+
+  /** True if only lists can have removed this member, and only before this run. It lists itself, so it waits to be added again. */
+  get mayReturn(): boolean {
+    return !this.#hasServed && this.#parts.identity.current.history?.isReconfigured === false;
   }
 
   /** Returns what the next write of the log must wait for; undefined if it can start. */
@@ -89,13 +96,15 @@ export class HistoryKeeper {
   tick(): void {
     this.#ticks += 1;
     this.gate.tick();
+    const core = this.#parts.core();
+    this.#hasServed ||= core.isInStep && membersOf(core.configuration).has(this.#parts.id);
     if (this.#isGrowing()) this.#watchGrowth();
     else this.endProbation();
     if (this.#ticks % saveTicks === 0) this.publish();
     if (this.#ticks % reviewTicks !== 0) return;
     this.#checkList();
     this.#checkOwnAddress();
-    if (this.#parts.core().status().leader !== this.#parts.id) return;
+    if (core.status().leader !== this.#parts.id) return;
     if (this.#ticks % upgradeTicks === 0) this.#checkUpgrade();
     this.records.review();
   }

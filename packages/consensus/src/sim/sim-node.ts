@@ -152,7 +152,7 @@ export class SimNode implements NetworkPeer<ReplicaMessage> {
   }
 
   wants(peer: NodeId): boolean {
-    return this.#members.peers.includes(peer);
+    return this.#members.peers().includes(peer);
   }
 
   start(): void {

@@ -66,6 +66,30 @@ test("a member that lists only itself warns, and keeps the stored quorum", async
   expect(warnings).toEqual([expect.stringContaining("(voters 1) differ from the stored ones (voters 1, 2, 3)")]);
 });
 
+test.each([
+  ["stopped", true],
+  ["running", false],
+])("a %s member that lists have removed returns as a follower, and votes when they add it", async (_, stopsFirst) => {
+  const { world, replica, restart } = await startThree();
+  if (stopsFirst) world.end(3, "kill");
+  for (const id of [1, 2]) await restart(id, [1, 2]);
+  expect(replica(3).status().isRemoved).toBe(!stopsFirst);
+  await restart(3, [1, 2, 3]);
+  expect(replica(3).status()).toMatchObject({ isRemoved: false, leader: expect.any(Number) });
+  expect(replica(3).config().voters).toEqual([1, 2]);
+  for (const id of [1, 2]) await restart(id, [1, 2, 3]);
+  expect(replica(3).config().voters).toEqual([1, 2, 3]);
+});
+
+test("a member that a call has removed in its absence stays removed", async () => {
+  const { world, replica, pass, restart } = await startThree();
+  world.end(1, "kill");
+  void replica(3).reconfigure([2, 3]);
+  await pass(1000);
+  await restart(1, [1, 2, 3]);
+  expect(replica(1).status()).toMatchObject({ isRemoved: true, leader: undefined });
+});
+
 test("unchanged lists do not undo a reconfiguration", async () => {
   const { replica, warnings, pass, restart } = await startThree();
   void replica(1).reconfigure({ voters: [2, 3], observers: [1] });

@@ -148,6 +148,18 @@ export class OperatedEnsemble {
     await world.run(world.nowMs + restMs);
   }
 
+  /** Checks that a server gets a leader and keeps it, with or without a vote. */
+  async expectFollowing(id: NodeId): Promise<void> {
+    const { world } = this;
+    const endMs = world.nowMs + healMs;
+    for (let streak = 0; streak < 5;) {
+      await world.run(world.nowMs + restMs);
+      const replica = this.server(id).running?.replica;
+      assert(world.nowMs < endMs, `a server that waits to be added follows the leader; ${replica?.toString()}`);
+      streak = replica?.status().leader === undefined ? 0 : streak + 1;
+    }
+  }
+
   #keepCalling(): void {
     this.world.after(35, () => {
       for (const id of ids) if (this.server(id).isEnabled) this.world.start(id);

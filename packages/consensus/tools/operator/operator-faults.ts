@@ -75,20 +75,30 @@ const standaloneStart: OperatorFault = (ensemble) => {
   return startWrongly(ensemble, id);
 };
 
-/** Adds or removes a server by editing all lists. */
-const rollingEdit: OperatorFault = async (ensemble) => {
+/** Adds or removes a server by editing all lists. A removed one may keep its directory, with which it returns. */
+async function editLists(ensemble: OperatedEnsemble, id: NodeId): Promise<void> {
   const { voters } = ensemble;
-  const id = voters.length > 3 ? ensemble.drawVoter() : (ensemble.world.ids.find((one) => !voters.includes(one)) ?? 0);
   const list = voters.includes(id) ? othersOf(ensemble, id) : [id, ...voters];
   ensemble.server(id).witnessed = ensemble.server(ensemble.drawVoter()).witnessed;
   ensemble.voters = list;
+  if (ensemble.chance.nextUnit() < 0.5) ensemble.stop(id);
   for (const one of list) {
     ensemble.server(one).list = list;
     ensemble.restart(one);
+    // A StatefulSet restarts the old servers only when the new one is ready. Per-slot Paxos sends nothing to other servers than members.
+    if (one === id && ensemble.options.protocol.name !== "slot-paxos") await ensemble.expectFollowing(id);
     await ensemble.runWithCrashes(1);
   }
   await ensemble.expectServing();
-  if (!list.includes(id)) await ensemble.mount(id);
+  if (list.includes(id)) return;
+  if (ensemble.chance.nextUnit() < 0.3) await ensemble.mount(id);
+  else await editLists(ensemble, id);
+}
+
+const rollingEdit: OperatorFault = async (ensemble) => {
+  const { voters, world, chance } = ensemble;
+  if (voters.length <= 3) await editLists(ensemble, world.ids.find((one) => !voters.includes(one)) ?? 0);
+  if (voters.length > 3 || chance.nextUnit() < 0.5) await editLists(ensemble, ensemble.drawVoter());
 };
 
 /** Recovers one server, although the others return with their data. The operator then gives up one of the two histories. */
