@@ -14,19 +14,44 @@ import { findLaterFile } from "../server/import-data.ts";
 import { hexOf } from "../server/server-context.ts";
 import { exitCodes } from "./exit-codes.ts";
 
-const backupHelp = `usage: tutti-coord backup DIRECTORY --admin http://host:port --auth digest:super:password [--allow-stale]
+const backupHelp = `usage: tutti-coord backup DIRECTORY --admin http://host:port --auth digest:super:password [--allow-stale] [--timeout-ms MS]
 
 Writes all nodes and sessions of a running server into DIRECTORY. Use DIRECTORY as the SOURCE of \`import\`, or as the
 data directory of Apache ZooKeeper. The server needs admin.serverPort and a superuser.
 
 The backup has every write that was acknowledged before the command, and is verified before it gets its name.
---allow-stale accepts the data of a server that has lost its leader.
+--allow-stale accepts the data of a server that has lost its leader. --timeout-ms limits its silence, default 60000.
 `;
 
-async function request(url: URL, authorization: string): Promise<Response> {
-  const response = await fetch(url, { headers: { authorization } }).catch((cause: unknown) => {
-    throw new CoordError("connection-lost", `no response from ${url.origin}`, { cause });
-  });
+interface AdminServer {
+  readonly admin: string;
+  readonly authorization: string;
+  readonly silenceMsMax: number;
+}
+
+/** Returns a response whose body has arrived. */
+async function download(url: URL, { authorization, silenceMsMax }: AdminServer): Promise<Response> {
+  const silence = new AbortController();
+  const timer = setTimeout(() => silence.abort(), silenceMsMax);
+  try {
+    const response = await fetch(url, { headers: { authorization }, signal: silence.signal });
+    const chunks: Uint8Array[] = [];
+    for await (const chunk of response.body ?? []) {
+      chunks.push(chunk as Uint8Array);
+      timer.refresh();
+    }
+    return new Response(Buffer.concat(chunks), response);
+  } catch (cause) {
+    const limit = silence.signal.aborted ? ` for ${silenceMsMax} ms; use another server, or raise --timeout-ms` : "";
+    throw new CoordError("connection-lost", `no response from ${url.origin}${limit}`, { cause });
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
+async function request(server: AdminServer, command: string): Promise<Response> {
+  const url = new URL(`/commands/${command}`, server.admin);
+  const response = await download(url, server);
   if (response.ok) return response;
   const { status } = response;
   const why = status === 403 || status === 401 ? "auth-failed" : status === 503 ? "connection-lost" : "unimplemented";
@@ -37,26 +62,29 @@ async function request(url: URL, authorization: string): Promise<Response> {
 }
 
 /** Throws if a server that does not confirm its snapshots has no leader. Earlier releases send one nevertheless. */
-async function checkServing(admin: string, authorization: string): Promise<void> {
-  const response = await request(new URL("/commands/isro", admin), authorization);
+async function checkServing(server: AdminServer): Promise<void> {
+  const response = await request(server, "isro");
   const { error, read_only: isReadOnly } = (await response.json()) as { error?: string | null; read_only?: boolean };
   if (!error && isReadOnly !== true) return;
-  throw new CoordError("connection-lost", `${admin} has no leader, so its data may be stale; use another server`);
+  throw new CoordError(
+    "connection-lost",
+    `${server.admin} has no leader, so its data may be stale; use another server`,
+  );
 }
 
-async function fetchState(admin: string, authorization: string, allowsStale: boolean): Promise<SnapshotState> {
-  const response = await request(
-    new URL(`/commands/snapshot${allowsStale ? "?stale=true" : ""}`, admin),
-    authorization,
-  );
+async function fetchState(server: AdminServer, allowsStale: boolean): Promise<SnapshotState> {
+  const response = await request(server, allowsStale ? "snapshot?stale=true" : "snapshot");
   const bytes = new Uint8Array(await response.arrayBuffer());
   const zxid = response.headers.get("last_zxid") ?? "";
   if (!/^(0x[\da-f]+|\d+)$/i.test(zxid)) {
     const start = JSON.stringify(new TextDecoder().decode(bytes.subarray(0, 200)));
-    throw new CoordError("malformed-record", `${admin} must be an AdminServer that sends a snapshot, got ${start}`);
+    throw new CoordError(
+      "malformed-record",
+      `${server.admin} must be an AdminServer that sends a snapshot, got ${start}`,
+    );
   }
   const { state, isBackup } = decodeApacheSnapshotFile(bytes, BigInt(zxid));
-  if (!isBackup && !allowsStale) await checkServing(admin, authorization);
+  if (!isBackup && !allowsStale) await checkServing(server);
   return state;
 }
 
@@ -90,18 +118,22 @@ export async function runBackup(given: readonly string[], print: (text: string) 
       admin: { type: "string" },
       auth: { type: "string" },
       "allow-stale": { type: "boolean" },
+      "timeout-ms": { type: "string", default: "60000" },
       help: { type: "boolean" },
     },
     allowPositionals: true,
   });
   const [directory] = positionals;
-  const { admin, auth } = values;
+  const { admin, auth, "timeout-ms": timeout } = values;
   if (values.help === true || directory === undefined || admin === undefined || auth === undefined) {
     print(backupHelp);
     return values.help === true ? exitCodes.ok : exitCodes.usage;
   }
   if (!/^https?:\/\//i.test(admin)) throw new TypeError(`--admin must be a URL such as http://host:8080, got ${admin}`);
-  const state = await fetchState(admin, auth.replace(":", " "), values["allow-stale"] === true);
+  if (!/^[1-9]\d{0,8}$/.test(timeout))
+    throw new TypeError(`--timeout-ms must be an integer from 1 to 999999999, got ${timeout}`);
+  const server = { admin, authorization: auth.replace(":", " "), silenceMsMax: Number(timeout) };
+  const state = await fetchState(server, values["allow-stale"] === true);
   const { tree, sessions, lastZxid } = state;
   print(`${await store(directory, state)}\n`);
   // Scripts read the path from standard error.

@@ -87,6 +87,15 @@ test("the page of another web server is not saved as a backup", async () => {
   expect(await readdir(root)).toEqual([]);
 });
 
+test.each(["before", "after"])("a backup ends if the server falls silent %s its first bytes", async (when) => {
+  await using web = createServer((_, response) => void (when === "after" && response.write("a"))).listen(0, host);
+  await once(web, "listening");
+  await expect(backUp((web.address() as AddressInfo).port, "--timeout-ms", "200")).rejects.toThrow(
+    /no response.*200 ms/,
+  );
+  web.closeAllConnections();
+});
+
 test("an import takes the newest of several backups, can raise zxids, and never falls back to an older one", async () => {
   await using server = await startServer(withAdmin);
   await using session = await connect(server);
