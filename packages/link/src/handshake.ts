@@ -16,6 +16,7 @@ import { SocketLink, type Link } from "./link.ts";
 import type { LinkSocket } from "./link-host.ts";
 import { LinkError } from "./link-error.ts";
 import type { ResolvedLinkOptions } from "./link-options.ts";
+import { peerCertificateOf, type PeerCertificate } from "./peer-certificate.ts";
 import { RecordReader } from "./record-reader.ts";
 import { createChecksumSeal, createKeyedSeal, type RecordSeal } from "./record-seal.ts";
 
@@ -93,7 +94,7 @@ class HelloChannel {
 }
 
 /** Returns why the acceptor refuses this peer; undefined if it accepts. */
-export type Admit = (peer: Identity) => string | undefined;
+export type Admit = (peer: Identity, certificate?: PeerCertificate) => string | undefined;
 
 /**
  * Turns a connected socket into a link, or destroys it.
@@ -116,7 +117,9 @@ export async function shakeHands(
   // Ignore errors between two messages. The socket closes after them, which ends the next `receive`.
   socket.on("error", ignore);
   try {
-    const agreement = await (side === "dialer" ? greet(channel, options) : answer(channel, options, admit));
+    const agreement = await (side === "dialer"
+      ? greet(channel, options)
+      : answer(channel, options, (peer) => admit(peer, peerCertificateOf(socket))));
     return establish(socket, { ...agreement, side, reader: channel.reader, options });
   } catch (thrown) {
     const error = LinkError.from(thrown, "broken");

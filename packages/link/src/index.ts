@@ -12,3 +12,4 @@ export {
 } from "./link-host.ts";
 export { type LinkOptions, type LinkTls } from "./link-options.ts";
 export { listenForLinks, type LinkServer, type ListenOptions } from "./listen.ts";
+export type { PeerCertificate } from "./peer-certificate.ts";

@@ -6,7 +6,7 @@ import type { SocketServerOptions, LinkAddress, SocketServer, LinkHost } from ".
 import type { LinkTls } from "./link-options.ts";
 
 /** Returns the module for TLS. It takes 6 MB of memory, which links without TLS do not need. */
-function loadTls(): typeof Tls {
+export function loadTls(): typeof Tls {
   return process.getBuiltinModule("node:tls");
 }
 

@@ -7,7 +7,8 @@ import { altNames, type Certificate, makeCertificate, newKey } from "./make-cert
 /** An authority that signs and revokes certificates. */
 export interface Authority {
   readonly cert: string;
-  issue(subjectName: string): Certificate;
+  /** `names` is a list such as `DNS:ops.example`. Default: the names of this machine. */
+  issue(subjectName: string, names?: string): Certificate;
   revoke(certificate: Certificate): void;
   /** Returns the list of revoked certificates, as PEM. */
   revoked(): string;
@@ -46,8 +47,9 @@ export function createAuthority(): Authority {
   const ca = ["ca", "-config", "ca.cnf", "-batch"];
   return {
     cert,
-    issue: (subjectName) => {
-      run("req", "-new", ...newKey, "-subj", subjectName, ...altNames, "-keyout", "key.pem", "-out", "request.pem");
+    issue: (subjectName, names) => {
+      const extension = names === undefined ? altNames : ["-addext", `subjectAltName=${names}`];
+      run("req", "-new", ...newKey, "-subj", subjectName, ...extension, "-keyout", "key.pem", "-out", "request.pem");
       run(...ca, "-notext", "-in", "request.pem", "-out", "cert.pem");
       return { key: read("key.pem"), cert: read("cert.pem") };
     },

@@ -27,6 +27,10 @@ export interface TransportTls extends Pick<
   readonly ca: string | Uint8Array;
   /** False accepts certificates that do not name the host of their member. Default true. */
   readonly checksHost?: boolean;
+  /** False accepts incoming links with any certificate of the authority, as a `secret` does. Default: `checksHost`. */
+  readonly checksClientHost?: boolean;
+  /** Host names whose certificates may connect without a `secret`, besides those of the members. Default: none. */
+  readonly operatorNames?: readonly string[];
 }
 
 /** A refused or broken link, for logs and metrics. The transport keeps trying. */
@@ -82,6 +86,11 @@ export interface TcpTransportOptions {
    */
   readonly fallbackAddressOf?: (member: NodeId) => MemberAddress | undefined;
   /**
+   * Returns the hosts of all listed and stored servers. Default: those of `addressOf`.
+   * @internal
+   */
+  readonly knownHosts?: () => readonly string[];
+  /**
    * Responds to a request of a command. Default: commands are rejected.
    * @internal
    */
@@ -108,6 +117,7 @@ export const optionNames: OptionNames<TcpTransportOptions> = {
   onChannel: true,
   acceptedSecret: true,
   fallbackAddressOf: true,
+  knownHosts: true,
   onOperator: true,
 };
 
@@ -125,6 +135,9 @@ export function checkValues({
     if (bytes !== undefined && bytes.length < secretBytesMin)
       problems.push(`${name} must be at least ${secretBytesMin} bytes, got ${bytes.length}`);
   }
+  const names: unknown = tls?.operatorNames ?? [];
+  if (!Array.isArray(names) || !names.every((name) => typeof name === "string" && /^[^\s*=,]+$/.test(name)))
+    problems.push(`operatorNames must be an array of host names such as "ops.example", got ${showValue(names)}`);
   if (acceptedSecret !== undefined && secret === undefined) problems.push("acceptedSecret requires secret");
   if (secret === undefined && tls === undefined && !isNetworkTrusted && !isLoopback(listen.host)) {
     problems.push(`listening on the non-loopback address ${listen.host} requires secret, tls or isNetworkTrusted`);

@@ -16,6 +16,7 @@ import type { ReplicaMessage } from "../core/messages.ts";
 import { ConsensusError } from "../consensus-error.ts";
 import type { Transport, TransportListener, TransportPort } from "../ports/transport.ts";
 import { decodeMessage, oldestVersionFor, wireVersion } from "../wire/replica-codec.ts";
+import { refusalOfCertificate } from "./check-certificate.ts";
 import { FragmentJoiner } from "./fragments.ts";
 import { LinkOutbox } from "./link-outbox.ts";
 import { streamOver } from "./link-stream.ts";
@@ -127,6 +128,7 @@ class LinkHub implements Transport, TransportPort {
   /** Controllers that stop connecting, by member. */
   readonly #dialing: Map<NodeId, AbortController> = new Map<NodeId, AbortController>();
   readonly #channels: Set<Duplex | Link> = new Set<Duplex | Link>();
+  #tls: TransportTls | undefined;
   #server: LinkServer | undefined;
   #peers: ReadonlySet<NodeId> = new Set();
   #listener: TransportListener | undefined;
@@ -134,6 +136,7 @@ class LinkHub implements Transport, TransportPort {
 
   constructor(options: TcpTransportOptions, link: Partial<LinkOptions> = {}, version: number = wireVersion) {
     this.#options = options;
+    this.#tls = options.tls;
     this.#unsentBytesMax = options.unsentBytesMax ?? 64 * 1024 * 1024;
     this.#messageBytesMax = options.messageBytesMax ?? 256 * 1024 * 1024;
     this.#linkOptions = { ...linkOptionsOf(options, String(options.id), version), ...link };
@@ -142,10 +145,13 @@ class LinkHub implements Transport, TransportPort {
   reloadTls(given: TransportTls): void {
     if (this.#options.tls === undefined)
       throw new ConsensusError("invalid-options", "the links were opened without tls");
+    const merged = { ...this.#options.tls, ...given };
+    checkValues({ ...this.#options, tls: merged });
     try {
-      const tls = linkTlsOf({ ...this.#options.tls, ...given });
+      const tls = linkTlsOf(merged);
       this.#server?.reloadTls?.(tls);
       Object.assign(this.#linkOptions, { tls });
+      this.#tls = merged;
     } catch (cause) {
       throw new ConsensusError("invalid-options", `invalid tls certificate or key: ${(cause as Error).message}`, {
         cause,
@@ -164,10 +170,13 @@ class LinkHub implements Transport, TransportPort {
   async listen(): Promise<void> {
     this.#server = await listenForLinks(this.#options.listen, {
       ...this.#linkOptions,
-      admit: (identity) => {
+      admit: (identity, certificate) => {
         const { node } = identity;
         const peer = Number(node);
         if (this.#listener === undefined) return "not ready yet";
+        const ids = [...this.#peers, Number.parseInt(node, 10)].filter((id) => id > 0);
+        const refusal = refusalOfCertificate(certificate, { ...this.#options, tls: this.#tls }, ids);
+        if (refusal !== undefined) return refusal;
         if (node === operatorNode && this.#options.onOperator !== undefined) return undefined;
         if (node.endsWith(channelSuffix))
           return this.#options.onChannel === undefined ? "channels are not accepted" : undefined;

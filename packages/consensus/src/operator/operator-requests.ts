@@ -16,6 +16,10 @@ export interface ServerReport {
   /** True until the last change of members is complete and applied. */
   readonly isChanging: boolean;
   readonly addresses: Addresses;
+  /** True if lists no longer change the members. Release 0.1.3 lacks this field and the next. */
+  readonly isReconfigured?: boolean;
+  /** On the leader: the servers that follow it without a vote. */
+  readonly withoutVote?: readonly NodeId[];
   /** undefined: the server is healthy. */
   readonly problem: string | undefined;
 }

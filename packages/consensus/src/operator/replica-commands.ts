@@ -3,15 +3,23 @@ import { formatAddress } from "@tutti/stdx";
 import { formatZxid } from "../core/zxid.ts";
 import { messageOf } from "../driver/call-machine.ts";
 import { type CommandContext, parseId, printRows } from "./command-context.ts";
-import { type Contact, leaderOf, type Responder } from "./ensemble-client.ts";
+import { hasReport, leaderOf, type Contact, type Responder } from "./ensemble-client.ts";
+import { countVotes, describeOutsider, describeVotes, type EnsembleVotes } from "./ensemble-votes.ts";
 
 function memberIdsOf({ report: { members } }: Responder): readonly number[] {
   return [...members.voters, ...members.observers].toSorted((left, right) => left - right);
 }
 
+function votesAmong(contacts: readonly Contact[], { report: leader }: Responder): EnsembleVotes {
+  const running = new Map(leader.withoutVote?.map((id) => [id, false]));
+  for (const { id, report } of contacts.filter(hasReport))
+    if (!running.has(id)) running.set(id, report.voting && report.leader === leader.id);
+  return countVotes(leader.members, running);
+}
+
 export async function showStatus(context: CommandContext): Promise<boolean> {
-  const contacts = await (await context.connect()).survey();
-  const hasLeader = contacts.some(({ id, report }) => report?.leader === id);
+  const client = await context.connect();
+  const contacts = await client.survey();
   const rows = contacts.map(({ id, address, report, failure }) => ({
     server: id,
     address: formatAddress(address),
@@ -21,13 +29,27 @@ export async function showStatus(context: CommandContext): Promise<boolean> {
     history: report?.historyId,
     health: failure ?? report?.problem ?? "ok",
   }));
+  const notes: string[] = [];
   try {
-    if (!hasLeader) return false;
-    const members = memberIdsOf(leaderOf(contacts));
-    for (const row of rows) if (!members.includes(row.server)) row.health = `not a member (${row.health})`;
-    return members.every((id) => rows.some(({ server, health }) => server === id && health === "ok"));
+    if (!contacts.some(({ id, report }) => report?.leader === id)) return false;
+    const leader = leaderOf(contacts);
+    const [members, votes] = [memberIdsOf(leader), votesAmong(contacts, leader)];
+    for (const row of rows) {
+      if (!members.includes(row.server)) row.health = `not a member (${row.health})`;
+      const hasVote = row.role !== undefined && !votes.withoutVote.includes(row.server);
+      if (context.flags.json) Object.assign(row, { hasVote, toleratedFailures: votes.toleratedFailures });
+    }
+    const outsiders = contacts.filter(
+      ({ id, isListening }) => isListening && client.target.servers.has(id) && !members.includes(id),
+    );
+    notes.push(describeVotes(votes), ...outsiders.map(({ id }) => describeOutsider(id, leader.report)));
+    return (
+      outsiders.length === 0 &&
+      members.every((id) => rows.some(({ server, health }) => server === id && health === "ok"))
+    );
   } finally {
     printRows(context, rows);
+    if (!context.flags.json) for (const note of notes) context.print(note);
   }
 }
 

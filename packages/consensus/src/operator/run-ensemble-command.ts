@@ -32,7 +32,7 @@ const commands: ReadonlyMap<string, Command> = new Map<string, Command>([
 function helpOf({ name, serverSyntax, flagsHelp }: EnsembleProgram): string {
   return `usage: ${name} COMMAND [options]
 
-  status [--json]                  shows role, position, history and health of each server
+  status [--json]                  shows role, position, history and health of each server, and the failures tolerated
   members [--json]                 lists the stored members
   members add SERVER [--observer]  adds a running server, or changes its addresses or role. SERVER: ${serverSyntax}
   members remove N [--confirm]     removes a server
@@ -46,7 +46,7 @@ compare, default 60000. The commands use the servers' ports for links, with thei
 
 ${flagsHelp}
 
-Exit status: 0 success, 1 a server is not healthy, replicas differ or nothing was changed, 2 wrong command line.`;
+Exit status: 0 success, 1 a server is not healthy or no member, replicas differ or nothing was changed, 2 wrong command line.`;
 }
 
 /**

@@ -1,10 +1,13 @@
 import { withoutCode } from "@tutti/stdx";
+import { membersOf } from "../core/configuration.ts";
 import type { NodeId } from "../core/entry.ts";
 import { messageOf } from "../driver/call-machine.ts";
 import type { Replica } from "../driver/replica.ts";
 import { controlsOf } from "../driver/replica-controls.ts";
 import type { MemberAddress, TcpTransportOptions } from "../node/tcp-options.ts";
+import type { Logger } from "../ports/logger.ts";
 import { decodeJson, encodeJson } from "../wire/json-bytes.ts";
+import { logVotes, voteMetrics, votesOf } from "./ensemble-votes.ts";
 import type { OperatorRequests, OperatorResponse } from "./operator-requests.ts";
 
 /**
@@ -24,7 +27,7 @@ export interface AddressFormat<Server extends MemberAddress> {
 export interface ServerRoster<Server extends MemberAddress> {
   /** The servers in the options. */
   readonly listed: ReadonlyMap<NodeId, Server>;
-  readonly transportOptions: Pick<TcpTransportOptions, "addressOf" | "fallbackAddressOf" | "onOperator">;
+  readonly transportOptions: Pick<TcpTransportOptions, "addressOf" | "fallbackAddressOf" | "knownHosts" | "onOperator">;
   /** Returns the addresses to store. Leaves out wildcards, which mean another host on each server. */
   format(servers: ReadonlyMap<NodeId, Server>): Readonly<Record<string, string>>;
   /**
@@ -40,6 +43,7 @@ export interface ServerRoster<Server extends MemberAddress> {
   isReconfigured(): boolean;
   /** Returns the linked members that are not rejected. */
   admitted(): readonly NodeId[];
+  voteMetrics(prefix: string): string;
 }
 
 const changeMsMax = 10_000;
@@ -55,6 +59,7 @@ export function isWildcard({ host }: MemberAddress): boolean {
 export function createServerRoster<Server extends MemberAddress>(
   listed: ReadonlyMap<NodeId, Server>,
   form: AddressFormat<Server>,
+  logger: Pick<Logger, "info" | "warn"> | undefined,
 ): ServerRoster<Server> {
   let replica: Replica | undefined;
   let server: Parameters<ServerRoster<Server>["attach"]>[1] | undefined;
@@ -74,11 +79,19 @@ export function createServerRoster<Server extends MemberAddress>(
     admitted: () => (replica === undefined ? [] : controlsOf(replica).admitted),
     format: (servers) =>
       Object.fromEntries([...servers].filter(([, one]) => !isWildcard(one)).map(([id, one]) => [id, form.format(one)])),
-    attach: (...given) => void ([replica, server] = given),
+    attach(...given) {
+      [replica, server] = given;
+      if (logger !== undefined) logVotes(replica, logger);
+    },
+    voteMetrics: (prefix) => voteMetrics(replica, prefix),
     transportOptions: {
       addressOf: (id) => listed.get(id) ?? stored(id),
       // Only after a reconfiguration, so that a copy with edited addresses does not connect to its original.
       fallbackAddressOf: (id) => (isReconfigured() ? stored(id) : undefined),
+      knownHosts: () => {
+        const members = replica === undefined ? [] : [...membersOf(replica.config())];
+        return [...listed.values(), ...members.flatMap((id) => stored(id) ?? [])].map(({ host }) => host);
+      },
       onOperator: async (request) =>
         encodeJson(
           replica
@@ -113,6 +126,8 @@ function handlersOf(replica: Replica, problem: () => string | undefined): Operat
         members: { voters, observers },
         isChanging: outgoing !== undefined || position > applied,
         addresses: controls.addresses,
+        isReconfigured: controls.isReconfigured,
+        withoutVote: votesOf(replica)?.withoutVote ?? [],
         problem: problem(),
       };
     },

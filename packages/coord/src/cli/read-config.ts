@@ -107,7 +107,7 @@ async function linkSecurityOf(
   return {
     secret: secretIn(secretFile, "tutti.secretFile"),
     acceptedSecret: secretIn(acceptedSecretFile, "tutti.acceptedSecretFile"),
-    linkTls: files && linkSecure && { ...files, ...linkSecure.policy, checksHost: linkSecure.checksHost },
+    linkTls: files && linkSecure && { ...files, ...linkSecure.policy, ...linkSecure.names },
   };
 }
 

@@ -1,3 +1,4 @@
+import { startWhenResolved } from "@tutti/consensus";
 import { formatAddress } from "@tutti/stdx";
 import type { AuditEntry } from "../ports/server-event.ts";
 import type { Logger } from "../ports/logger.ts";
@@ -40,7 +41,7 @@ function start(configured: Configured, logger: Logger): Promise<CoordServer> {
     const isUsual = code === "connect-failed" || code === "closed";
     logger[isUsual ? "debug" : "warn"](`link to ${peer ?? "?"}: ${message}`);
   };
-  return startMember({ ...configured.options, logger, onLinkProblem });
+  return startWhenResolved(() => startMember({ ...configured.options, logger, onLinkProblem }), logger);
 }
 
 /** Formats an entry like ZooKeeper's audit log. */

@@ -1,3 +1,4 @@
+import { voteMetrics } from "@tutti/consensus";
 import { prometheusMetric } from "@tutti/stdx";
 import { modeOf } from "./server-mode.ts";
 import { openFiles } from "./process-files.ts";
@@ -92,5 +93,6 @@ export function prometheusText(context: ServerContext): string {
   const lines = [...metricsOf(context), ...processMetrics()].map(({ name, kind, value, help }) =>
     prometheusMetric(name, help, value, kind),
   );
-  return lines.join("") + prometheusMetric("server_state", "role of the server in its ensemble", [[{ state }, 1]]);
+  const role = prometheusMetric("server_state", "role of the server in its ensemble", [[{ state }, 1]]);
+  return lines.join("") + voteMetrics(context.replica, "") + role;
 }

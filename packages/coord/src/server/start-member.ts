@@ -135,7 +135,7 @@ export async function startMember(options: MemberOptions): Promise<CoordServer> 
       `dataDir must be the path of a directory, got ${showValue(options.dataDir)}`,
     );
   const config: EnsembleConfig = new Map([...servers].map(([member, server]) => [member, specOf(member, server)]));
-  const roster = createServerRoster(config, addressFormat);
+  const roster = createServerRoster(config, addressFormat, resolved.logger);
   const wait = new WaitReport(roster);
   const transport = await createTcpTransport({
     id,

@@ -24,7 +24,7 @@ export class WaitReport {
   explain(replica: Replica): string {
     const { id: ownId, role, isRemoved, acceptedEpoch, voting, logged, durable, rejections } = replica.status();
     if (isRemoved)
-      return "no leader: this server was removed from the ensemble; stop it, or add it again with reconfig";
+      return `no leader: this server was removed from the ensemble; stop it, or ${this.#roster.isReconfigured() ? 'run "members add"' : "restart it and list it again"}`;
     if (role === "leading") return "no leader: this server is elected, and waits for a quorum to catch up";
     if (role !== "looking") return "not serving yet: this server is catching up with the leader";
     const { voters, observers } = replica.config();

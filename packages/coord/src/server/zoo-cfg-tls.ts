@@ -1,3 +1,4 @@
+import type { TransportTls } from "@tutti/consensus";
 import type { TlsPolicy } from "./server-tls.ts";
 
 /** Files of a server with TLS. */
@@ -31,7 +32,7 @@ export interface AdminSecurePart extends TlsFiles {
 
 /** TLS settings for the links between servers. */
 export interface LinkSecurePart extends TlsFiles {
-  readonly checksHost: boolean;
+  readonly names: Required<Pick<TransportTls, "checksHost" | "checksClientHost" | "operatorNames">>;
   readonly policy: TlsPolicy;
 }
 
@@ -44,6 +45,8 @@ export const secureKeys: ReadonlySet<string> = new Set([
   "tutti.crlFile",
   "sslQuorum",
   "ssl.quorum.hostnameVerification",
+  "ssl.quorum.clientHostnameVerification",
+  "tutti.operatorNames",
   ...["ssl", "ssl.quorum"].flatMap((prefix) =>
     [
       "keyStore.location",
@@ -165,13 +168,20 @@ export function adminSecureOf(given: ReadonlyMap<string, string>, problems: stri
 
 /** Returns the TLS settings for links; undefined without `sslQuorum`. Both ends always need a certificate. */
 export function linkSecureOf(given: ReadonlyMap<string, string>, problems: string[]): LinkSecurePart | undefined {
-  if (!isOn(given.get("sslQuorum"))) return undefined;
+  if (!isOn(given.get("sslQuorum"))) {
+    if (given.has("tutti.operatorNames")) problems.push("tutti.operatorNames requires sslQuorum=true");
+    return undefined;
+  }
   const files = filesOf(given, "ssl.quorum");
   checkRevocation(given, "ssl.quorum", problems);
   if (files.keyStore === "" || files.trustStore === undefined)
     problems.push(
       "sslQuorum=true requires ssl.quorum.keyStore.location and ssl.quorum.trustStore.location, both PEM files",
     );
-  const checksHost = given.get("ssl.quorum.hostnameVerification")?.toLowerCase() !== "false";
-  return { ...files, checksHost, policy: policyOf(given, "ssl.quorum", problems) };
+  const names = {
+    checksHost: given.get("ssl.quorum.hostnameVerification")?.toLowerCase() !== "false",
+    checksClientHost: given.get("ssl.quorum.clientHostnameVerification")?.toLowerCase() !== "false",
+    operatorNames: given.get("tutti.operatorNames")?.match(/[^\s,]+/g) ?? [],
+  };
+  return { ...files, names, policy: policyOf(given, "ssl.quorum", problems) };
 }

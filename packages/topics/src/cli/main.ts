@@ -45,12 +45,14 @@ Without --users-file or --tls-ca, everyone who can reach the port can read and w
 A server of an ensemble, which replicates all topics, always syncs them. It needs --directory and:
 
   --id N                 number of this server in the ensemble
-  --server N=HOST:CLIENTPORT:LINKPORT
-                         addresses of a server for clients and for links from the others. Give one for each server
+  --server N=HOST:CLIENTPORT:LINKPORT[;CLIENTHOST]
+                         addresses of a server for clients and for links from the others. Give one for each server.
+                         CLIENTHOST is the host to which clients are sent, default HOST
   --secret-file FILE     a secret that all servers share. Required for links beyond loopback, and if clients are authenticated
   --accepted-secret-file FILE
                          a second secret that other servers may use, while the secret is rotated
   --link-tls-ca FILE     encrypts links with --tls-cert and --tls-key. This authority has signed those of all servers
+  --operator-name NAME   without a secret, also accepts commands with a certificate for this name. May be repeated
   --silence-ms MS        silence after which servers drop each other, default 4000
   --join-timeout-ms MS   time without progress after which a server starts to join again, default 20000
   --disk-stall-ms MS     wait for the disk after which a server stops leading or following, default 5000
@@ -114,7 +116,8 @@ async function serveAlone(options: KafkaServerOptions, files: WatchedFiles): Pro
 }
 
 async function serveInEnsemble(options: KafkaMemberOptions, files: WatchedFiles): Promise<number> {
-  const member = await startKafkaMember(options);
+  const { startWhenResolved } = await import("@tutti/consensus");
+  const member = await startWhenResolved(() => startKafkaMember(options), resolveLogger(options));
   reloadOnChange(member, files, options);
   const error = await Promise.race([member.stopped, untilSignal()]);
   await member.close();

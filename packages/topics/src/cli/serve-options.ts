@@ -53,6 +53,7 @@ const flags = {
   "disk-reserve-bytes": { type: "string" },
   "fetch-memory-bytes": { type: "string" },
   "link-tls-ca": { type: "string" },
+  "operator-name": { type: "string", multiple: true },
   "metrics-port": { type: "string" },
   "metrics-host": { type: "string" },
   "log-level": { type: "string" },
@@ -105,15 +106,17 @@ function linkTlsOf({
   "tls-cert": cert,
   "tls-key": key,
   "link-tls-ca": ca,
+  "operator-name": operatorNames = [],
   ...values
 }: Values): KafkaMemberOptions["linkTls"] {
-  if (ca === undefined) return undefined;
+  if (ca === undefined) return operatorNames.length > 0 ? refuse("--operator-name requires --link-tls-ca") : undefined;
   if (cert === undefined || key === undefined || values["tls-passphrase-file"] !== undefined)
     return refuse("--link-tls-ca requires --tls-cert, and a --tls-key without a passphrase");
   return {
     cert: readFlagFile("tls-cert", cert),
     key: readFlagFile("tls-key", key),
     ca: readFlagFile("link-tls-ca", ca),
+    operatorNames,
   };
 }
 
@@ -164,7 +167,12 @@ function memberOptions(values: Values): KafkaMemberOptions {
 
 function serverOptions(values: Values): KafkaServerOptions {
   const { directory, host, advertised, port = "9092", partitions = "1", sync = false } = values;
-  for (const flag of [...timingFlags.map(([one]) => one), "link-tls-ca" as const, "accepted-secret-file" as const])
+  for (const flag of [
+    ...timingFlags.map(([one]) => one),
+    "link-tls-ca",
+    "operator-name",
+    "accepted-secret-file",
+  ] as const)
     if (values[flag] !== undefined) refuse(`--${flag} can only be used in an ensemble`);
   return {
     ...(directory === undefined ? {} : { directory }),

@@ -60,6 +60,7 @@ function memberMetrics(node: ServedNode): readonly string[] {
     metric("members_in_sync", "Servers that keep up with the leader", inSync.length),
     metric("members_offline", "Servers without a link to the leader", offline.length),
     metric("follower_lag", "Changes that a follower has not reported; only on the leader", lags),
+    node.voteMetrics?.("tutti_topics_") ?? "",
   ];
 }
 

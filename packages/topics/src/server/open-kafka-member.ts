@@ -57,7 +57,7 @@ export async function openKafkaMember(options: KafkaMemberOptions, own: KafkaMem
       "an ensemble that authenticates clients requires secret (--secret-file), so that none can pose as a member",
     );
   const host = options.listenHost ?? own.host;
-  const roster = createServerRoster(servers, addressFormat);
+  const roster = createServerRoster(servers, addressFormat, logger);
   const store = await openFileStore(directory, { isMember: true, logger, reserveBytes: options.diskReserveBytes });
   const { space } = store;
   let member: TopicsMember | undefined;
@@ -193,6 +193,7 @@ function memberNode(
     fetchBudget: new FetchBudget(options.fetchMemoryBytes),
     latencies: new RequestLatencies(),
     hasAcls: Boolean(options.acls),
+    voteMetrics: (prefix) => roster.voteMetrics(prefix),
     followerLags: () => member.lags,
     readBarrier: () => member.readBarrier(),
     forward: async (name, request) => {

@@ -50,6 +50,8 @@ export interface ServedNode {
   readonly table: TopicTable;
   readonly fetchBudget: FetchBudget;
   readonly latencies: RequestLatencies;
+  /** Returns the metrics of an ensemble's votes, with a prefix. */
+  readonly voteMetrics?: (prefix: string) => string;
   /** True if the server enforces ACLs. */
   readonly hasAcls: boolean;
   /** Returns the number of changes that each follower lacks. */
