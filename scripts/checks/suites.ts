@@ -316,6 +316,14 @@ export const suites: readonly Suite[] = [
   },
   {
     kind: "stress",
+    name: "manifests",
+    about: "the shipped StatefulSets of both servers grow and shrink, in network namespaces",
+    program: "scripts/ensembles/check-manifests.ts",
+    tools: ["ip"],
+    nightly: "",
+  },
+  {
+    kind: "stress",
     name: "runbooks",
     about: "the commands of the operating guide, on ensembles of both servers",
     program: "scripts/ensembles/check-runbooks.ts",

@@ -1,18 +1,5 @@
 # An ensemble of three coordination servers.
 apiVersion: v1
-kind: ConfigMap
-metadata: { name: tutti-coord }
-data:
-  zoo.cfg: |
-    clientPort=2181
-    dataDir=/data
-    tutti.secretFile=/secret/secret
-    metricsProvider.httpPort=9100
-    server.1=tutti-coord-0.tutti-coord:2888:3888
-    server.2=tutti-coord-1.tutti-coord:2888:3888
-    server.3=tutti-coord-2.tutti-coord:2888:3888
----
-apiVersion: v1
 kind: Service
 metadata: { name: tutti-coord }
 spec:
@@ -51,15 +38,28 @@ spec:
           labelSelector: { matchLabels: { app: tutti-coord } }
       volumes:
         - { name: secret, secret: { secretName: tutti, defaultMode: 0440 } }
-        - { name: config, configMap: { name: tutti-coord } }
       containers:
         - name: coord
           image: program
+          env:
+            # Keep it equal to replicas. A change restarts the pods with the new list of servers.
+            - { name: REPLICAS, value: "3" }
           command: [bash, -c]
           args:
             - |
               echo $((${HOSTNAME##*-} + 1)) > /data/myid
-              exec node_modules/.bin/tutti-coord serve --config /config/zoo.cfg
+              cat > /tmp/zoo.cfg <<END
+              clientPort=2181
+              dataDir=/data
+              standaloneEnabled=false
+              quorumListenOnAllIPs=true
+              tutti.secretFile=/secret/secret
+              metricsProvider.httpPort=9100
+              END
+              for ((i = 0; i < REPLICAS; i++)); do
+                echo "server.$((i + 1))=tutti-coord-$i.tutti-coord:2888:3888" >> /tmp/zoo.cfg
+              done
+              exec node_modules/.bin/tutti-coord serve --config /tmp/zoo.cfg
           # A server opens a session only while it has a leader.
           readinessProbe:
             exec: { command: [node_modules/.bin/tutti-coord, stat, /] }
@@ -68,6 +68,5 @@ spec:
           resources: { requests: { cpu: 500m, memory: 1Gi }, limits: { memory: 1Gi } }
           volumeMounts:
             - { name: data, mountPath: /data }
-            - { name: config, mountPath: /config }
             - { name: secret, mountPath: /secret }
           securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }

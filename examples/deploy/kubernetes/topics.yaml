@@ -41,14 +41,18 @@ spec:
       containers:
         - name: topics
           image: program
+          env:
+            # Keep it equal to replicas. A change restarts the pods with the new list of servers.
+            - { name: REPLICAS, value: "3" }
+            - { name: NAMESPACE, valueFrom: { fieldRef: { fieldPath: metadata.namespace } } }
           command: [bash, -c]
           args:
-            - >-
-              exec node_modules/.bin/tutti-topics serve --id $((${HOSTNAME##*-} + 1)) --host 0.0.0.0
-              --directory /data/topics --secret-file /secret/secret --metrics-port 9100 --metrics-host 0.0.0.0
-              --server 1=tutti-topics-0.tutti-topics:9092:9093
-              --server 2=tutti-topics-1.tutti-topics:9092:9093
-              --server 3=tutti-topics-2.tutti-topics:9092:9093
+            - |
+              for ((i = 0; i < REPLICAS; i++)); do
+                servers+=(--server "$((i + 1))=tutti-topics-$i.tutti-topics.$NAMESPACE.svc:9092:9093")
+              done
+              exec node_modules/.bin/tutti-topics serve --id $((${HOSTNAME##*-} + 1)) --host 0.0.0.0 "${servers[@]}" \
+                --directory /data/topics --secret-file /secret/secret --metrics-port 9100 --metrics-host 0.0.0.0
           readinessProbe: { httpGet: { path: /health, port: 9100 } }
           livenessProbe: { tcpSocket: { port: 9100 }, initialDelaySeconds: 300 }
           resources: { requests: { cpu: "1", memory: 2Gi }, limits: { memory: 2Gi } }

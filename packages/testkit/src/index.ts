@@ -25,3 +25,4 @@ export { createTally, type Tally } from "./tally.ts";
 export { scaled, scaledSample, scaledSeeds } from "./test-scale.ts";
 export { collectUncaughtErrors, type UncaughtErrors } from "./uncaught-errors.ts";
 export { unpackStored } from "./stored-directory.ts";
+export { isolation, type Machine, type MachineCommand, startMachines } from "./machines.ts";

@@ -9,9 +9,8 @@ import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writ
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { parseArgs } from "node:util";
-import { createTally, eventually } from "@tutti/testkit";
+import { createTally, eventually, isolation, startMachines, type Machine, type MachineCommand } from "@tutti/testkit";
 import { installPackages } from "./install-packages.ts";
-import { isolation, startMachines, type Command, type Machine } from "./machines.ts";
 
 const { values } = parseArgs({ options: { packs: { type: "string" }, inside: { type: "string" } } });
 const runMsMax = 10 * 60_000;
@@ -51,7 +50,7 @@ function readGuide(): { readonly lineWith: (part: string) => string; readonly pr
   };
 }
 
-async function outputOf(command: Command): Promise<string> {
+async function outputOf(command: MachineCommand): Promise<string> {
   assert.equal(await command.ended, 0, command.output());
   return command.output();
 }
@@ -68,14 +67,14 @@ async function runInside(directory: string): Promise<number> {
   const installation = path.join(directory, "installation");
   const machines = await startMachines(["control", "left", "right", "driver"], { directory, installation });
   const [control, left, right, driver] = machines as readonly [Machine, Machine, Machine, Machine];
-  const start = (machine: Machine, line: string): Command => machine.start(`${lineWith("export")}\n${line}`);
+  const start = (machine: Machine, line: string): MachineCommand => machine.start(`${lineWith("export")}\n${line}`);
   const run = (line: string): Promise<string> => outputOf(start(driver, line));
 
   for (const machine of machines) mkdirSync(machine.pathOf("/etc/tutti"));
   await outputOf(control.start(`${lineWith("openssl")}\n${lineWith("zoo.cfg  ")}`));
   for (const other of machines.slice(1)) cpSync(control.pathOf("/etc/tutti/secret"), other.pathOf("/etc/tutti/secret"));
   const members = [start(control, lineWith("tutti-coord")), start(control, lineWith("tutti master"))];
-  const startWorker = (machine: Machine): Command => {
+  const startWorker = (machine: Machine): MachineCommand => {
     const worker = start(machine, lineWith("tutti worker"));
     members.push(worker);
     return worker;

@@ -3,10 +3,11 @@ import { once } from "node:events";
 import { existsSync, mkdirSync, readFileSync, realpathSync, symlinkSync, writeFileSync } from "node:fs";
 import { networkInterfaces } from "node:os";
 import path from "node:path";
-import { eventually, runTool } from "@tutti/testkit";
+import { eventually } from "./eventually.ts";
+import { runTool } from "./run-tool.ts";
 
 /** A shell command on a machine. */
-export interface Command {
+export interface MachineCommand {
   /** Also the id of its process group. */
   readonly pid: number;
   /** Its stdout and stderr so far. */
@@ -22,7 +23,7 @@ export interface Machine {
   /** Returns the place of a file of the machine, as this process sees it. */
   readonly pathOf: (file: string) => string;
   /** Starts a shell script in the machine's folder. */
-  readonly start: (script: string) => Command;
+  readonly start: (script: string) => MachineCommand;
 }
 
 export interface MachineParts {
@@ -103,7 +104,7 @@ function ip(command: string): void {
   runTool(["ip", ...command.split(" ")]);
 }
 
-function follow(child: ChildProcess): Command {
+function follow(child: ChildProcess): MachineCommand {
   let output = "";
   for (const stream of [child.stdout, child.stderr]) stream?.on("data", (chunk: Buffer) => (output += String(chunk)));
   const ended = once(child, "close").then(([status]) => status as number | null);
