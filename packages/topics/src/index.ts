@@ -20,6 +20,7 @@ export {
   type RecordHandler,
   type RecordPosition,
   type ResetOptions,
+  type SendOptions,
   type RetryOptions,
   type Topic,
   type TopicDescription,

@@ -38,6 +38,8 @@ test("every function that takes options reports an unknown one once", async () =
     "Topic.read": (unknown) => topic.read(unknown).next(),
     "Topic.consume": (unknown) => topic.consume({ group: "g", ...unknown }, () => undefined).close(),
     "PortableTopic.send": (unknown) => topic.send({ value: "1", ...unknown }),
+    "Topic.send": (unknown) => topic.send({ value: "1", ...unknown }),
+    "Topic.sendAll": (unknown) => topic.sendAll([{ value: "1", ...unknown }]),
     "PortableTopic.sendAll": (unknown) =>
       topic.sendAll([
         { value: "1", ...unknown },
@@ -116,6 +118,16 @@ test("an invalid from causes a warning in consume, and an error in read", async 
 test("durability without a directory causes a warning, because the records stay in memory", async () => {
   const warnings = await collectWarnings(async () => (await openTopics({ durability: "disk" })).close());
   expect(warnings).toEqual([expect.stringContaining("has no effect without directory")]);
+});
+
+test("a replicationFactor above the number of servers causes a warning", async () => {
+  await using server = await startTestServer();
+  await using remote = await connectTopics(server.address);
+  expect(await collectWarnings(() => remote.openTopic("one", { replicationFactor: 1 }))).toEqual([]);
+  for (const [name, topics] of Object.entries({ remote, local: server.topics }))
+    expect(await collectWarnings(() => topics.openTopic(name, { replicationFactor: 3 }))).toEqual([
+      expect.stringContaining("1, not 3"),
+    ]);
 });
 
 test("options after a record cause a warning, and a partition from a string is read", async () => {

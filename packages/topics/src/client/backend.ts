@@ -141,6 +141,7 @@ export interface Backend {
   readonly logger: Logger | undefined;
   /** As last known. undefined: the topic does not exist. */
   partitionCountOf(topic: string): number | undefined;
+  replicaCountOf(topic: string): number | undefined;
   /** As last known. undefined: the topic does not exist, or its server has no ids. */
   topicIdOf(topic: string): string | undefined;
   /** True if the last lookup did not find a topic. A server that lags may not know it yet. */
@@ -155,7 +156,11 @@ export interface Backend {
   /** Creates a topic, unless another client is faster. */
   ensureTopic(
     name: string,
-    options: { readonly partitions: number; readonly settings: GivenSettings },
+    options: {
+      readonly partitions: number;
+      readonly settings: GivenSettings;
+      readonly replicaCount?: number | undefined;
+    },
     scope?: CallScope,
   ): Promise<void>;
   alterTopic(
@@ -169,7 +174,7 @@ export interface Backend {
   /** Reads committed batches from an offset before the end. No bytes: the records up to the end were removed. */
   fetch(place: TopicPartition, offset: number, signal: AbortSignal | undefined): Promise<FetchedBatches>;
   /** Returns the offset of the first record. Batches of a partition are stored in the order of the calls. */
-  append(batch: PendingBatch): Promise<number>;
+  append(batch: PendingBatch, ticket?: SendTicket): Promise<number>;
   openFeed(topic: string): RecordFeed;
   openGroup(group: string): GroupChannel;
   /** Fences an earlier producer with the same id. */
@@ -177,4 +182,11 @@ export interface Backend {
   /** Shortens the time limits of pending and later calls. */
   beginClose?(): void;
   close(): Promise<void>;
+}
+
+/** Belongs to all batches of a send with a signal. A backend drops those that still wait after an abort. */
+export interface SendTicket {
+  readonly signal: AbortSignal;
+  /** True once a batch can no longer be dropped. */
+  isSent: boolean;
 }

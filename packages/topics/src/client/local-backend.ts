@@ -56,8 +56,8 @@ export function localBackend(
       })),
     describeTopics: async (names) =>
       (names?.flatMap((name) => broker.findTopic(name) ?? []) ?? broker.topics()).map(describeTopic),
-    ensureTopic: async (name, options) => {
-      await inSteps(broker, () => broker.createTopic(name, options)).catch((thrown: unknown) => {
+    ensureTopic: async (name, { partitions, settings }) => {
+      await inSteps(broker, () => broker.createTopic(name, { partitions, settings })).catch((thrown: unknown) => {
         if (!(thrown instanceof TopicsError) || thrown.code !== "topic-exists") throw thrown;
       });
     },
@@ -71,7 +71,11 @@ export function localBackend(
       return new Map(await Promise.all(partitions.map(find)));
     },
     fetch: (place, offset) => broker.partition(place).fetch(offset, fetchBytesMax, "committed"),
-    append: (batch) => append(broker, batch, undefined),
+    replicaCountOf: () => 1,
+    append(batch, ticket) {
+      if (ticket !== undefined) ticket.isSent = true;
+      return append(broker, batch, undefined);
+    },
     openFeed: (topic) => localFeed(broker, topic),
     openGroup: (group) => localGroup(broker, group),
     openProducer: (transactionalId, timeoutMs) => localProducer(broker, { transactionalId, timeoutMs }),

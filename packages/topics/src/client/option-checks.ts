@@ -17,6 +17,7 @@ import type {
   OffsetOptions,
   ProducerOptions,
   ReadOptions,
+  SendOptions,
   TopicDescription,
   TopicOptions,
   TopicRecord,
@@ -108,6 +109,7 @@ const topicNames: OptionNames<TopicOptions<unknown, unknown>> = {
   value: true,
   compression: true,
   mustExist: true,
+  replicationFactor: true,
 };
 const changeNames: OptionNames<TopicChange> = { partitions: true, settings: true };
 const topicRules: OptionRules<Pick<TopicChange, "partitions" | "settings">> = {
@@ -118,10 +120,6 @@ const topicRules: OptionRules<Pick<TopicChange, "partitions" | "settings">> = {
     count: { use: "partitions" },
     configEntries: { use: "settings" },
     config: { use: "settings" },
-    replicationFactor: {
-      remedy:
-        "an ensemble replicates every topic on all its servers, and Apache Kafka uses its default.replication.factor",
-    },
   },
 };
 
@@ -302,6 +300,28 @@ export function checkNoOptions(
 ): void {
   if (typeof surplus !== "object" || surplus === null) return;
   warnOnce("TUTTI_IGNORED_OPTION", `${caller} ignores its second argument; ${remedy}`);
+}
+
+export function signalOfSend(caller: string, options: SendOptions | undefined): AbortSignal | undefined {
+  if (typeof options !== "object" || options === null) return undefined;
+  const { signal, ...others } = options;
+  const isSignal = typeof signal?.addEventListener === "function";
+  if (Object.keys(others).length > 0 || options instanceof AbortSignal || (signal && !isSignal))
+    warnOnce(
+      "TUTTI_IGNORED_OPTION",
+      `${caller} takes only { signal: AbortSignal } from its second argument; set key, partition and headers in the record`,
+    );
+  return isSignal ? signal : undefined;
+}
+
+/** Returns the number to request. undefined: the servers' default. */
+export function resolveReplicationFactor(factor: number | undefined): number | undefined {
+  if (factor === undefined || (Number.isInteger(factor) && factor >= 1 && factor < 2 ** 15)) return factor;
+  warnOnce(
+    "TUTTI_IGNORED_OPTION",
+    `topics.openTopic: replicationFactor must be a positive integer, got ${shown(factor)}`,
+  );
+  return undefined;
 }
 
 function shown(value: unknown): string {

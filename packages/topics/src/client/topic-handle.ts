@@ -1,11 +1,18 @@
-import { withLogger } from "@tutti/stdx";
+import { raceAbort, withLogger } from "@tutti/stdx";
 import { isMaybeApplied, withMaybeApplied } from "./maybe-applied.ts";
 import type { Isolation } from "../broker/partition.ts";
 import { type VisibleRecord, visibleRecords } from "../broker/visible-records.ts";
 import type { KeyedTurns } from "../broker/keyed-turns.ts";
 import { abortedError, errorAt, TopicsError, unknownTopic } from "../topics-error.ts";
 import { commitGroupOffsets, resetGroupOffsets } from "./administer-groups.ts";
-import { type Backend, beginCall, type CallScope, positionsOf, type ProducerChannel } from "./backend.ts";
+import {
+  beginCall,
+  positionsOf,
+  type Backend,
+  type CallScope,
+  type ProducerChannel,
+  type SendTicket,
+} from "./backend.ts";
 import {
   buildBatches,
   type EncodedRecord,
@@ -32,6 +39,7 @@ import type {
   RecordHandler,
   RecordPosition,
   ResetOptions,
+  SendOptions,
   Topic,
   TopicRecord,
 } from "./topics.ts";
@@ -44,6 +52,7 @@ import {
   checkRecord,
   checkRecords,
   orNone,
+  signalOfSend,
 } from "./option-checks.ts";
 import { untilAborted } from "./until-aborted.ts";
 
@@ -79,33 +88,47 @@ export class TopicHandle<Value, Key> implements Topic<Value, Key> {
     return backend === this.#backend;
   }
 
-  async send(record: NewRecord<Value, Key>, surplus?: unknown): Promise<RecordPosition> {
+  async send(record: NewRecord<Value, Key>, options?: SendOptions): Promise<RecordPosition> {
     checkRecord("topic.send", record);
-    checkNoOptions("topic.send", surplus);
-    const [position] = await this.append([record], undefined);
+    const [position] = await this.#send([record], signalOfSend("topic.send", options));
     return position as RecordPosition;
   }
 
-  sendAll(records: readonly NewRecord<Value, Key>[], surplus?: unknown): Promise<readonly RecordPosition[]> {
+  sendAll(records: readonly NewRecord<Value, Key>[], options?: SendOptions): Promise<readonly RecordPosition[]> {
     checkRecords("topic.sendAll", records);
-    checkNoOptions("topic.sendAll", surplus);
-    return this.append(records, undefined);
+    return this.#send(records, signalOfSend("topic.sendAll", options));
+  }
+
+  #send(
+    records: readonly NewRecord<Value, Key>[],
+    signal: AbortSignal | undefined,
+  ): Promise<readonly RecordPosition[]> {
+    if (signal === undefined) return this.append(records, undefined);
+    if (signal.aborted) return Promise.reject(abortedError(signal));
+    const ticket: SendTicket = { signal, isSent: false };
+    return raceAbort(
+      this.append(records, undefined, ticket),
+      signal,
+      () => withMaybeApplied(abortedError(signal), ticket.isSent) as TopicsError,
+    );
   }
 
   /** Stores records, in the open transaction of `producer` if there is one. */
   async append(
     records: readonly NewRecord<Value, Key>[],
     producer: ProducerChannel | undefined,
+    ticket?: SendTicket,
   ): Promise<readonly RecordPosition[]> {
     const { records: encoded, pending } = withLogger(this.#backend.logger, () =>
       encodeNewRecords(records, this.#parts, this.#backend.nowMs()),
     );
-    return await this.#parts.sends.start(this.name, () => this.#store(encoded, producer), pending);
+    return await this.#parts.sends.start(this.name, () => this.#store(encoded, producer, ticket), pending);
   }
 
   async #store(
     records: readonly EncodedRecord[],
     producer: ProducerChannel | undefined,
+    ticket?: SendTicket,
   ): Promise<readonly RecordPosition[]> {
     const { backend, compression } = this.#parts;
     const topic = this.name;
@@ -124,11 +147,12 @@ export class TopicHandle<Value, Key> implements Topic<Value, Key> {
       const partitions = new Set(batches.map(({ partition }) => partition));
       await producer.addPartitions([...partitions].map((partition) => ({ topic, partition })));
     }
+    if (ticket?.signal.aborted === true) throw abortedError(ticket.signal);
     const positions: RecordPosition[] = [];
     const outcomes = await Promise.allSettled(
       batches.map(async (batch) => {
         const { partition } = batch;
-        let offset = await (producer ?? backend).append(batch);
+        let offset = await (producer ? producer.append(batch) : backend.append(batch, ticket));
         for (const { index } of batch.records) positions[index] = { partition, offset: BigInt(offset++) };
       }),
     );

@@ -13,6 +13,7 @@ import {
   checkTopicOptions,
   orNone,
   resolveCompression,
+  resolveReplicationFactor,
   warnOfOtherOptions,
 } from "./option-checks.ts";
 import { text } from "./record-codec.ts";
@@ -79,11 +80,18 @@ export function createTopicsApi(backend: Backend, listTopics: Topics["listTopics
       withLogger(backend.logger, () => checkTopicOptions(options));
       const { partitions = 1, settings = {}, value, key } = options;
       const compression = withLogger(backend.logger, () => resolveCompression(options.compression));
+      const replicaCount = withLogger(backend.logger, () => resolveReplicationFactor(options.replicationFactor));
       const scope = beginCall();
       const [existing] = await backend.describeTopics([name], scope);
       if (existing === undefined && options.mustExist) throw unknownTopic(name);
-      if (existing === undefined) await backend.ensureTopic(name, { partitions, settings }, scope);
+      if (existing === undefined) await backend.ensureTopic(name, { partitions, settings, replicaCount }, scope);
       else withLogger(backend.logger, () => warnOfOtherOptions(existing, options));
+      const actual = backend.replicaCountOf(name) ?? Infinity;
+      if (actual < (replicaCount ?? 0))
+        backend.warn(
+          "TUTTI_IGNORED_OPTION",
+          `topics.openTopic: topic ${name} has the replicationFactor ${actual}, not ${replicaCount}, because ${existing ? "it exists" : "there are too few servers"}`,
+        );
       // Without codecs both types are strings.
       return new TopicHandle(name, {
         ...{ backend, handlers, sends, compression },

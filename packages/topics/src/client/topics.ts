@@ -221,22 +221,24 @@ export interface PortableTopic<Value = string, Key = string> {
   /**
    * Stores a record. Resolves when it is stored.
    * @param record The value, and optionally key, headers, timestamp and partition.
+   * @param options A signal.
    * @throws `record-too-large`, `invalid-options` if a value does not fit the codec, `closed`, or `connection-lost` with a
    *   server.
    * @example
    * await topic.send({ key: "ada", value: "cake" }); // => { partition: 0, offset: 2n }
    */
-  send(record: NewRecord<Value, Key>): Promise<RecordPosition>;
+  send(record: NewRecord<Value, Key>, options?: SendOptions): Promise<RecordPosition>;
   /**
    * Stores records, and returns their positions in the same order. After an error, some may be stored: use `transact`.
    * @param records The records, as for `send`.
+   * @param options A signal.
    * @throws `record-too-large`, `invalid-options` if a value does not fit the codec, `closed`, or `connection-lost` with a
    *   server.
    * @example
    * await topic.sendAll([{ value: "cake" }, { value: "milk" }]);
    * // => [{ partition: 0, offset: 2n }, { partition: 0, offset: 3n }]
    */
-  sendAll(records: readonly NewRecord<Value, Key>[]): Promise<readonly RecordPosition[]>;
+  sendAll(records: readonly NewRecord<Value, Key>[], options?: SendOptions): Promise<readonly RecordPosition[]>;
   /**
    * Reads the records that are stored, without a group. Skips those of open and aborted transactions.
    * @param options The partition and the range to read. Default: all stored records.
@@ -328,6 +330,8 @@ export type Compression = "none" | "gzip" | "snappy" | "lz4" | "zstd";
 export interface TopicOptions<Value, Key> {
   /** Partitions of a new topic. Default 1. Each is read by one consumer of a group at a time. */
   readonly partitions?: number;
+  /** Copies of a new topic on Apache Kafka. An ensemble has one on each server. Fewer cause a warning. Default: that of the servers. */
+  readonly replicationFactor?: number;
   /** True: rejects with `unknown-topic` instead of creating the topic. Default false. */
   readonly mustExist?: boolean;
   /** Settings of a new topic, with Kafka's names. */
@@ -338,6 +342,12 @@ export interface TopicOptions<Value, Key> {
   readonly key?: AsyncRecordCodec<Key>;
   /** Compression of the records that this object sends. Readers need not know it. Default `none`. */
   readonly compression?: Compression;
+}
+
+/** Options of `send` and `sendAll`. */
+export interface SendOptions {
+  /** Rejects the call with `aborted`. Records on their way may still be stored, which `maybeApplied` tells. Default: none. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** A transaction that is open. Readers see all of it at once, or nothing. */

@@ -17,6 +17,7 @@ import {
 } from "../topics-error.ts";
 import { type ClientRequest, ConnectionSet } from "./connection-set.ts";
 import { closingMs, Deadline } from "./deadline.ts";
+import { SilentServers } from "./silent-servers.ts";
 import type { Dial, ServerNode } from "./wire.ts";
 
 export interface ClusterOptions {
@@ -44,6 +45,7 @@ export interface RetryLimits {
   readonly owner?: { readonly closesAtMs: number };
 }
 
+const timeoutMsDefault = 60_000;
 /** Time after which a lookup also asks the next server. */
 const hedgeMs = 250;
 
@@ -94,6 +96,9 @@ export class Cluster {
   /** The server that has responded last. undefined: any one is asked next. */
   #preferred: ServerNode | undefined;
   #controllerId = -1;
+  /** True if the last lookup of topics has found no leader for any partition. */
+  #isLeaderless = false;
+  readonly #silent: SilentServers = new SilentServers(this);
   /** As last known. A topic stays if a server does not know it, because that server may lag. */
   readonly #topics = new Map<string, TopicMetadata>();
   /** Topics that their last lookup did not find. */
@@ -112,7 +117,10 @@ export class Cluster {
   }
 
   openConnections(): ConnectionSet {
-    const set: ConnectionSet = new ConnectionSet(this.#options.dial, () => this.#sets.delete(set));
+    const set: ConnectionSet = new ConnectionSet(this.#options.dial, {
+      onClose: () => this.#sets.delete(set),
+      suspect: (node) => void this.#silent.suspect(node),
+    });
     this.#sets.add(set);
     if (this.#isClosed) set.close();
     return set;
@@ -123,7 +131,7 @@ export class Cluster {
     const {
       scope,
       signal = scope?.signal,
-      timeoutMs = this.#options.timeoutMs ?? 60_000,
+      timeoutMs = this.#options.timeoutMs ?? timeoutMsDefault,
       patienceMs = 0,
       owner,
     } = limits;
@@ -180,9 +188,12 @@ export class Cluster {
       if (isOnce || !deadline.allowsRetry() || performance.now() - sinceMs >= (retryMsByCode[code] ?? 0)) {
         if (code !== "connection-lost" && code !== "not-leader")
           throw new TopicsError(code, `${start}: ${plainMessage}`);
+        const cause = this.#isLeaderless
+          ? "; the servers last reported no leader, so check that a majority of them runs and is connected"
+          : "";
         throw new TopicsError(
           "connection-lost",
-          `${start}: ${plainMessage} (tried for ${Math.round(performance.now() - startedAtMs)} ms)`,
+          `${start}: ${plainMessage}${cause} (tried for ${Math.round(performance.now() - startedAtMs)} ms)`,
         );
       }
       if (backoff === undefined && code === "connection-lost")
@@ -194,6 +205,11 @@ export class Cluster {
   /** The servers that the last lookup has named. */
   get nodes(): readonly ServerNode[] {
     return [...this.#nodes.values()];
+  }
+
+  /** Ends all requests to a server, so that their calls look for its successor. */
+  leave(node: ServerNode): void {
+    for (const set of this.#sets) set.disconnect(node);
   }
 
   #forgetRoutes(): void {
@@ -255,6 +271,7 @@ export class Cluster {
     this.#controllerId = controllerId;
     const found = topics.filter(({ error }) => !["unknown-topic", "invalid-topic"].includes(errorCodeOf(error)));
     for (const name of names ?? []) if (!found.some((topic) => topic.name === name)) this.#missing.add(name);
+    if (found.length > 0) this.#isLeaderless = nodes.length > 1 && found.every(isLeaderless);
     for (const topic of found) {
       if (topic.error !== 0) continue;
       this.#missing.delete(topic.name ?? "");
@@ -293,7 +310,10 @@ export class Cluster {
     });
     const { partitions } = this.#topics.get(topic) ?? looked;
     const leaderId = partitions[partition]?.leaderId;
-    if (leaderId !== undefined) return this.#nodeOf(leaderId, `leader of ${topic}-${partition}`);
+    if (leaderId !== undefined) {
+      this.#silent.noteLeader(leaderId, { topic, partition });
+      return this.#nodeOf(leaderId, `leader of ${topic}-${partition}`);
+    }
     const reason = `topic ${topic} has no partition ${partition} (it has ${partitions.length} partitions)`;
     throw new TopicsError("unknown-topic", reason);
   }
@@ -323,6 +343,11 @@ export class Cluster {
     });
   }
 
+  /** True if a call that has taken this long may start another attempt. */
+  hasTimeAfter(spentMs: number): boolean {
+    return performance.now() < this.#closesAtMs && spentMs + hedgeMs < (this.#options.timeoutMs ?? timeoutMsDefault);
+  }
+
   /** Shortens the limits of pending and later calls. */
   beginClose(): void {
     this.#closesAtMs = Math.min(this.#closesAtMs, performance.now() + closingMs);
@@ -333,6 +358,10 @@ export class Cluster {
     for (const deadline of this.#calls) deadline.end(closedError());
     for (const set of this.#sets) set.close();
   }
+}
+
+function isLeaderless({ error, partitions }: TopicMetadata): boolean {
+  return error === 0 ? partitions.every(({ leaderId }) => leaderId < 0) : errorCodeOf(error) === "not-leader";
 }
 
 /** Shares a lookup among its callers, and keeps it unless it fails. */

@@ -4,7 +4,7 @@ import { untilAborted } from "../client/until-aborted.ts";
 import { type Requests, requests } from "../protocol/requests.ts";
 import { closedError, TopicsError } from "../topics-error.ts";
 import type { RequestDeadline } from "./deadline.ts";
-import { callOver, type Dial, type RequestHead, type ServerNode, type Wire } from "./wire.ts";
+import { callOver, suspicionMs, type Dial, type RequestHead, type ServerNode, type Wire } from "./wire.ts";
 
 /** The newest versions that the client uses. They name topics, except in a deletion, and have the first protocol of transactions. */
 const versionsMax = {
@@ -123,16 +123,24 @@ interface Connected {
   readonly versions: ReadonlyMap<number, number>;
 }
 
+interface ConnectionOwner {
+  readonly onClose: () => void;
+  /** Called again and again while a server is silent. */
+  readonly suspect: (node: ServerNode) => void;
+}
+
 /** One connection to each server, opened when needed. A request that waits blocks later ones, so each such user has its own set. */
 export class ConnectionSet {
   readonly #dial: Dial;
-  readonly #onClose: () => void;
+  readonly #owner: ConnectionOwner;
   readonly #connections = new Map<string, Promise<Connected>>();
+  /** Each ends a connection that is not open yet. */
+  readonly #openings = new Map<AbortController, string>();
   readonly #closed = new AbortController();
 
-  constructor(dial: Dial, onClose: () => void) {
+  constructor(dial: Dial, owner: ConnectionOwner) {
     this.#dial = dial;
-    this.#onClose = onClose;
+    this.#owner = owner;
     setMaxListeners(0, this.#closed.signal);
   }
 
@@ -157,6 +165,7 @@ export class ConnectionSet {
       version,
       request: typeof request === "function" ? request(version) : request,
       ...limits,
+      suspect: deadline && (() => this.#owner.suspect(node)),
     });
   }
 
@@ -180,32 +189,41 @@ export class ConnectionSet {
   }
 
   async #open(node: ServerNode): Promise<Connected> {
-    const { signal } = this.#closed;
-    const dial = (): Promise<Wire> => this.#dial(node, signal);
-    const wire = new ProbedWire(await dial(), dial);
+    const [opening, address] = [new AbortController(), formatAddress(node)];
+    this.#openings.set(opening, address);
+    const timer = setInterval(() => this.#owner.suspect(node), suspicionMs);
+    let wire: ProbedWire | undefined;
     try {
-      const answer = await untilAborted(greet(wire), signal);
+      wire = new ProbedWire(await this.#dial(node, opening.signal), () => this.#dial(node, this.#closed.signal));
+      const answer = await untilAborted(greet(wire), opening.signal);
       return { wire, versions: new Map(answer.requests.map(({ key, last }) => [key, last])) };
     } catch (thrown) {
-      wire.close();
-      throw thrown;
+      wire?.close();
+      const isLeft = opening.signal.aborted && !this.#closed.signal.aborted;
+      throw isLeft ? new TopicsError("connection-lost", `no response from ${address}`) : thrown;
+    } finally {
+      clearInterval(timer);
+      this.#openings.delete(opening);
     }
   }
 
-  /** Ends the requests in flight. Later ones connect again. */
-  disconnect(): void {
-    for (const connecting of this.#connections.values()) {
+  /** Ends the requests in flight to one server, or to all. Later ones connect again. */
+  disconnect(node?: ServerNode): void {
+    const isMeant = (address: string): boolean => node === undefined || address === formatAddress(node);
+    for (const [opening, address] of this.#openings) if (isMeant(address)) opening.abort();
+    for (const [address, connecting] of this.#connections) {
+      if (!isMeant(address)) continue;
       connecting.then(
         ({ wire }) => wire.close(),
         () => undefined,
       );
+      this.#connections.delete(address);
     }
-    this.#connections.clear();
   }
 
   close(): void {
     this.#closed.abort();
     this.disconnect();
-    this.#onClose();
+    this.#owner.onClose();
   }
 }

@@ -1,9 +1,9 @@
 import { withMaybeApplied } from "../client/maybe-applied.ts";
-import { beginCall, type CallScope } from "../client/backend.ts";
+import { beginCall, type CallScope, type SendTicket } from "../client/backend.ts";
 import { encodeBatch, type PendingBatch } from "../client/build-batches.ts";
 import type { ProducerIdentity, TopicPartition } from "../core/transaction.ts";
 import type { ProducedPartition } from "../protocol/record-requests.ts";
-import { TopicsError, type TopicsErrorCode } from "../topics-error.ts";
+import { abortedError, hasCode, TopicsError, type TopicsErrorCode } from "../topics-error.ts";
 import { checkResponse, type Cluster } from "./cluster.ts";
 import type { ConnectionSet } from "./connection-set.ts";
 import { type Deadline, sharedBy } from "./deadline.ts";
@@ -13,6 +13,8 @@ import type { ServerNode } from "./wire.ts";
 const replicationMsMax = 10_000;
 /** A request takes further batches up to this size. */
 const requestBytesMax = 4_194_304;
+/** The calls of a batch fail together, so their time limits may differ by at most this much. */
+const limitSpreadMsMax = 1500;
 const sequenceCount = 2 ** 31;
 /** Errors that one record can cause for its whole batch. */
 const recordCodes: ReadonlySet<TopicsErrorCode> = new Set([
@@ -32,6 +34,8 @@ export interface SenderParts {
 
 interface Queued extends Pick<PromiseWithResolvers<number>, "resolve" | "reject"> {
   readonly batch: PendingBatch;
+  readonly ticket: SendTicket | undefined;
+  readonly queuedAtMs: number;
   /** True if a failed request may have stored the batch. */
   maybeApplied: boolean;
 }
@@ -39,6 +43,10 @@ interface Queued extends Pick<PromiseWithResolvers<number>, "resolve" | "reject"
 interface PartitionQueue extends TopicPartition {
   waiting: Queued[];
   isSending: boolean;
+  /** Time of the last acknowledgment. The wait in a queue that moves does not count for the time limit. */
+  movedAtMs: number;
+  /** True if a batch has failed since then. */
+  hasFailed: boolean;
   /** undefined: the sequence starts again with the next producer id. */
   producer: ProducerIdentity | undefined;
   sequence: number;
@@ -51,6 +59,11 @@ interface OpenRequest {
   readonly deadlines: Deadline[];
   byteCount: number;
   readonly response: Promise<ReadonlyMap<string, ProducedPartition>>;
+}
+
+/** Returns the time from which the limit of a call counts. */
+function startOf({ queuedAtMs }: Queued, { movedAtMs }: PartitionQueue): number {
+  return Math.max(queuedAtMs, movedAtMs);
 }
 
 /**
@@ -69,7 +82,7 @@ export class RecordSender {
   }
 
   /** Returns the offset of the first record. */
-  append(batch: PendingBatch): Promise<number> {
+  append(batch: PendingBatch, ticket?: SendTicket): Promise<number> {
     const { topic, partition } = batch;
     const key = `${topic}:${partition}`;
     const queue = this.#queues.get(key) ?? {
@@ -77,6 +90,8 @@ export class RecordSender {
       partition,
       waiting: [],
       isSending: false,
+      movedAtMs: 0,
+      hasFailed: false,
       producer: undefined,
       sequence: 0,
     };
@@ -84,6 +99,8 @@ export class RecordSender {
     return new Promise((resolve, reject) => {
       const call: Queued = {
         batch,
+        ticket,
+        queuedAtMs: performance.now(),
         maybeApplied: false,
         resolve,
         reject: (thrown) => reject(withMaybeApplied(thrown, call.maybeApplied)),
@@ -106,6 +123,7 @@ export class RecordSender {
     await Promise.resolve();
     while (queue.waiting.length > 0) {
       const calls = this.#takeCalls(queue);
+      if (calls.length === 0) continue;
       try {
         await this.#store(queue, calls);
       } catch (thrown) {
@@ -115,22 +133,38 @@ export class RecordSender {
           for (const call of calls) await this.#store(queue, [call]).catch(call.reject);
           continue;
         }
-        // Otherwise each later batch would wait for its own timeout.
-        for (const { reject } of recordCodes.has(code) ? calls : [...calls, ...queue.waiting.splice(0)]) reject(thrown);
+        queue.hasFailed = true;
+        for (const { reject } of recordCodes.has(code) ? calls : [...calls, ...this.#takeDoomed(queue, calls)])
+          reject(thrown);
       }
     }
     queue.isSending = false;
   }
 
-  #takeCalls({ topic, waiting }: PartitionQueue): readonly Queued[] {
+  /** Returns the waiting calls that fail with `failed`. If those have run out of time, younger calls keep theirs. */
+  #takeDoomed(queue: PartitionQueue, failed: readonly Queued[]): readonly Queued[] {
+    const { cluster, transaction } = this.#parts;
+    const hasTime = (call: Queued): boolean => cluster.hasTimeAfter(performance.now() - startOf(call, queue));
+    const count = transaction !== undefined || failed.some(hasTime) ? -1 : queue.waiting.findIndex(hasTime);
+    return queue.waiting.splice(0, count < 0 ? Infinity : count);
+  }
+
+  #takeCalls(queue: PartitionQueue): readonly Queued[] {
+    const { topic, waiting } = queue;
+    const latestMs = startOf(waiting[0] as Queued, queue) + limitSpreadMsMax;
     const bytesMax = this.#parts.batchBytesMaxOf(topic);
     const { compression } = (waiting[0] as Queued).batch;
     let byteCount = 0;
-    const count = waiting.findIndex(({ batch }, index) => {
+    const count = waiting.findIndex(({ batch, queuedAtMs }, index) => {
       byteCount += batch.byteCount;
-      return index > 0 && (byteCount > bytesMax || batch.compression !== compression);
+      return index > 0 && (byteCount > bytesMax || batch.compression !== compression || queuedAtMs > latestMs);
     });
-    return waiting.splice(0, count < 0 ? waiting.length : count);
+    return waiting.splice(0, count < 0 ? waiting.length : count).filter(({ ticket, reject }) => {
+      if (ticket === undefined) return true;
+      if (ticket.signal.aborted) reject(abortedError(ticket.signal));
+      else ticket.isSent = true;
+      return !ticket.signal.aborted;
+    });
   }
 
   async #store(queue: PartitionQueue, calls: readonly Queued[], { isRenewed = false } = {}): Promise<void> {
@@ -138,6 +172,7 @@ export class RecordSender {
     const { batch: first } = calls[0] as Queued;
     const records = calls.length === 1 ? first.records : calls.flatMap(({ batch }) => batch.records);
     const scope = beginCall();
+    if (queue.hasFailed) scope.spentMs = performance.now() - startOf(calls.at(-1) as Queued, queue);
     const producer = (queue.producer ??= transaction ?? (await this.#identity(scope)));
     const bytes = encodeBatch(
       { records, compression: first.compression },
@@ -158,6 +193,8 @@ export class RecordSender {
         { scope },
       );
       queue.sequence = (queue.sequence + records.length) % sequenceCount;
+      queue.movedAtMs = performance.now();
+      queue.hasFailed = false;
       for (const { batch, resolve } of calls) {
         resolve(offset);
         offset += batch.records.length;
@@ -175,10 +212,24 @@ export class RecordSender {
     }
   }
 
-  #identity(scope: CallScope): Promise<ProducerIdentity> {
+  /** The request is shared, and may have the earlier time limit of another partition's call. */
+  async #identity(scope: CallScope): Promise<ProducerIdentity> {
+    const startMs = performance.now() - scope.spentMs;
+    while (this.#producer !== undefined) {
+      try {
+        return await this.#producer;
+      } catch (thrown) {
+        scope.spentMs = performance.now() - startMs;
+        if (!hasCode(thrown, "connection-lost") || !this.#parts.cluster.hasTimeAfter(scope.spentMs)) throw thrown;
+      }
+    }
+    return await this.#requestIdentity(scope);
+  }
+
+  #requestIdentity(scope: CallScope): Promise<ProducerIdentity> {
     const { cluster, connections } = this.#parts;
     const request = { transactionalId: null, timeoutMs: 2 ** 31 - 1, producerId: -1, producerEpoch: -1 };
-    return (this.#producer ??= cluster
+    return (this.#producer = cluster
       .retrying(
         "starting a producer at",
         async (deadline) => {

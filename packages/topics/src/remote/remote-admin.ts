@@ -8,7 +8,7 @@ import { noUuid } from "../protocol/codec.ts";
 import { errorCodeOf, errorNumberOf } from "../protocol/error-numbers.ts";
 import type { Requests } from "../protocol/requests.ts";
 import type { DeleteTopicsRequest } from "../protocol/topic-requests.ts";
-import { TopicsError, unknownTopic } from "../topics-error.ts";
+import { hasCode, TopicsError, unknownTopic } from "../topics-error.ts";
 import { checkResponse, type Cluster, type RetryLimits } from "./cluster.ts";
 import type { ClientRequest, ConnectionSet } from "./connection-set.ts";
 
@@ -112,12 +112,12 @@ export class RemoteAdmin implements Pick<Backend, "describeTopics" | "ensureTopi
   }
 
   async ensureTopic(
-    ...[name, { partitions, settings }, scope = beginCall()]: Parameters<Backend["ensureTopic"]>
+    ...[name, { partitions, settings, replicaCount = -1 }, scope = beginCall()]: Parameters<Backend["ensureTopic"]>
   ): Promise<void> {
     checkTopicName(name);
     checkPartitionCount(partitions);
     const given = listOf(settings).filter(({ value }) => value !== null);
-    const topic = { name, partitionCount: partitions, replicaCount: -1, assignments: [], settings: given };
+    const topic = { name, partitionCount: partitions, replicaCount, assignments: [], settings: given };
     await this.#change(
       `creating topic ${name} at`,
       { scope, patienceMs: partitions * partitionMsMax },
@@ -128,7 +128,11 @@ export class RemoteAdmin implements Pick<Backend, "describeTopics" | "ensureTopi
           if (error === 0) this.#cluster.logger?.info(`created topic ${name} (partitions: ${partitions})`);
         }
       },
-    );
+    ).catch((thrown: unknown) => {
+      // The same program must run on a single server. `openTopic` warns.
+      if (replicaCount < 0 || !hasCode(thrown, "invalid-replicas")) throw thrown;
+      return this.ensureTopic(name, { partitions, settings }, scope);
+    });
     await this.#untilVisible(name, scope, (found) => found !== undefined);
   }
 

@@ -51,6 +51,7 @@ function remoteBackend(cluster: Cluster): Backend {
       used.add(topic);
       return cluster.knownTopic(topic)?.partitions.length;
     },
+    replicaCountOf: (topic) => cluster.knownTopic(topic)?.partitions[0]?.replicas.length,
     topicIdOf(topic) {
       used.add(topic);
       const id = cluster.knownTopic(topic)?.id;
@@ -73,7 +74,7 @@ function remoteBackend(cluster: Cluster): Backend {
     deleteTopic: (name) => admin.deleteTopic(name).then(() => void used.delete(name)),
     findOffsets: (topic, query, scope) => findOffsets(cluster, topic, query, scope),
     fetch: (place, offset, signal) => fetchBatches(cluster, reads, { ...place, offset, signal }),
-    append: (batch) => (isClosed ? Promise.reject(closedError()) : sender.append(batch)),
+    append: (batch, ticket) => (isClosed ? Promise.reject(closedError()) : sender.append(batch, ticket)),
     openFeed: (topic) => new RemoteFeed(cluster, topic, readAhead),
     openGroup: (group) => new RemoteGroup(cluster, group, members),
     openProducer: (transactionalId, timeoutMs) => openRemoteProducer({ ...parts, transactionalId, timeoutMs }),

@@ -39,15 +39,19 @@ export interface WireCall<N extends RequestName> {
   readonly deadline?: RequestDeadline | undefined;
   /** Called again and again while the request may be on its way, or held by the server. */
   readonly probe?: (() => void) | undefined;
+  /** Called again and again once the server has been silent for `suspicionMs`. */
+  readonly suspect?: (() => void) | undefined;
 }
 
 /** Buffers hide the progress of an upload, so a large request gets the time that it takes at this speed. */
 const uploadBytesPerMsMin = 8;
 const probeAfterMs = 400;
+/** Longer than a server holds an idle fetch. */
+export const suspicionMs = 1000;
 
 /** Sends a request in one of its versions. */
 export async function callOver<N extends RequestName>(wire: Wire, call: WireCall<N>): Promise<Requests[N][1]> {
-  const { name, version, request, silenceMs, deadline, probe } = call;
+  const { name, version, request, silenceMs, deadline, probe, suspect } = call;
   const row = requests[name];
   const head = { key: row.key, version, isFlexible: version >= row.flexibleFrom };
   const writer = new ByteWriter(head);
@@ -62,6 +66,7 @@ export async function callOver<N extends RequestName>(wire: Wire, call: WireCall
     if (silentMs === 0) deadline?.noteProgress();
     else if (silentMs >= silenceMs || deadline?.reason?.code === "connection-lost") wire.close();
     else if (silentMs >= probeAfterMs && patienceMs > 0) probe?.();
+    if (silentMs >= suspicionMs) suspect?.();
   });
   try {
     return row.answer.read(new ByteReader(await wire.send(head, body), head));

@@ -84,6 +84,28 @@ linked("a signal and close end calls without a time limit", Infinity, async ({ l
   ]);
 });
 
+linked("a queued send outlasts the time limit of the one before it", 8000, async ({ link, topic }) => {
+  await using other = await connectTopics(link.address, { timeoutMs: 4000 });
+  link.bytesPerSecond = 0;
+  const first = expect(topic.send({ value: "first" })).rejects.toMatchObject({ code: "connection-lost" });
+  await expect(other.openTopic("u")).rejects.toMatchObject({ code: "connection-lost" });
+  const second = Promise.allSettled([topic.send({ value: "second" })]);
+  await first;
+  link.repair();
+  expect(await second).toMatchObject([{ status: "fulfilled" }]);
+});
+
+linked("an aborted send is dropped unless it is on its way", 60_000, async ({ link, topic }) => {
+  await topic.send({ value: "a" });
+  link.bytesPerSecond = 0;
+  const send = (value: string) => topic.send({ value }, { signal: AbortSignal.timeout(10) });
+  await expect(send("b")).rejects.toMatchObject({ code: "aborted", maybeApplied: true });
+  await expect(send("c")).rejects.toMatchObject({ code: "aborted", maybeApplied: false });
+  link.repair();
+  await topic.send({ value: "d" });
+  expect((await readAll(topic)).map(({ value }) => value)).toEqual(["a", "b", "d"]);
+});
+
 linked("a repeated deletion spares a new topic with the same name", 60_000, async ({ server, topics }) => {
   server.faults.loseAnswer("deleteTopics");
   server.faults.delay("deleteTopics", 1000);

@@ -1,12 +1,13 @@
 import { expect, onTestFinished, test } from "vitest";
 import { resolveAcls } from "../../src/client/acl-options.ts";
 import { toWireAcl } from "../../src/protocol/acl-requests.ts";
+import { noUuid } from "../../src/protocol/codec.ts";
 import { errorNumbers } from "../../src/protocol/error-numbers.ts";
 import { startEnsemble } from "../cluster/start-ensemble.ts";
 import { RawClient } from "../differential/raw-client.ts";
 import { scratchDirectory } from "../scratch-directory.ts";
 
-test("a follower decides about changes of ACLs by the leader's latest rules", async () => {
+test("a follower decides about changes of ACLs and new topics by the leader's latest rules", async () => {
   await using scratch = await scratchDirectory();
   await using ensemble = await startEnsemble((id) => scratch.at(String(id)), { acls: {} });
   const [leader, , follower] = await ensemble.roles();
@@ -22,4 +23,17 @@ test("a follower decides about changes of ACLs by the leader's latest rules", as
       outcomes: [{ error: errorNumbers.clusterAuthorizationFailed }],
     });
   }
+  const anyTopic = { principal: "ANONYMOUS", resourceType: "topic", resourceName: "*" } as const;
+  const flags = { createsTopics: true, includesClusterOperations: false, includesTopicOperations: false };
+  const use = (name: string) => client.call("metadata", 4, { ...flags, topics: [{ id: noUuid, name }] });
+  await leader.topics.createAcls([{ ...anyTopic, operation: "describe" }]);
+  for (let round = 0; round < 10; round += 1) {
+    await leader.topics.createAcls([{ ...anyTopic, operation: "create" }]);
+    await use(`allowed${round}`);
+    await leader.topics.deleteAcls({ ...anyTopic, operation: "create" });
+    await use(`denied${round}`);
+  }
+  await expect
+    .poll(async () => (await leader.topics.fetchTopics()).map(({ name }) => name).join(""), { timeout: 20_000 })
+    .toMatch(/^(allowed\d){10}$/);
 });

@@ -72,11 +72,21 @@ const produce = whole<"produce">(
 const metadata: AccessRule<"metadata"> = async (request, { access, context, handle }) => {
   const { node, server, version } = context;
   const mayCreate = (request.createsTopics || version < 4) && server.partitionsOfNewTopics > 0;
+  // A follower creates topics with the rights of a member, so it must know the latest ACLs.
+  const needsBarrier =
+    mayCreate && node.broker === undefined && request.topics?.some(({ name }) => name && !node.table.find(name));
+  const isStale =
+    needsBarrier === true &&
+    (server.leader === undefined ||
+      (await node.readBarrier?.().then(
+        () => false,
+        () => true,
+      )) === true);
   const isDenied = (reference: TopicReference): boolean => {
     const name = nameOf(reference, context);
     if (name === undefined) return false;
     if (access.check("describe", "topic", name) !== undefined) return true;
-    return mayCreate && node.table.find(name) === undefined && onNewTopic({ name }, access) !== undefined;
+    return mayCreate && node.table.find(name) === undefined && (isStale || onNewTopic({ name }, access) !== undefined);
   };
   const refused = new Set(request.topics?.filter(isDenied));
   const topics = request.topics?.filter((one) => !refused.has(one)) ?? null;
@@ -86,7 +96,8 @@ const metadata: AccessRule<"metadata"> = async (request, { access, context, hand
     refused.size > 0 && topics?.length === 0
       ? []
       : answer.topics.filter(({ name }) => !name || isVisible(name, access));
-  const error = server.leader === undefined ? errorNumbers.leaderNotAvailable : errorNumbers.topicAuthorizationFailed;
+  const error =
+    isStale || server.leader === undefined ? errorNumbers.leaderNotAvailable : errorNumbers.topicAuthorizationFailed;
   const missing = [...refused].map(({ name, id }) =>
     missingTopic(name ? { name, id: noUuid } : { name: version < 12 ? "" : null, id }, error),
   );
