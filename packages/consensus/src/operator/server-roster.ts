@@ -59,7 +59,7 @@ export function isWildcard({ host }: MemberAddress): boolean {
 export function createServerRoster<Server extends MemberAddress>(
   listed: ReadonlyMap<NodeId, Server>,
   form: AddressFormat<Server>,
-  logger: Pick<Logger, "info" | "warn"> | undefined,
+  logger?: Pick<Logger, "info" | "warn">,
 ): ServerRoster<Server> {
   let replica: Replica | undefined;
   let server: Parameters<ServerRoster<Server>["attach"]>[1] | undefined;
