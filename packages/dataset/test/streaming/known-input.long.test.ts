@@ -158,3 +158,51 @@ test("a DStream reads an append under a reused name", async () => {
   await context.finished;
   expect(counts).toEqual([1, 1]);
 });
+
+test.each(["disk", "bucket"])("an output that is merged into the input repeats no earlier file: %s", async (kind) => {
+  const folder = await newFolder(directory);
+  const root = kind === "disk" ? folder : "s3://lake";
+  for (const id of [1, 2, 3]) {
+    const rows = tutti.createDataFrame([{ id, day: id }], struct({ id: t.int, day: t.int }));
+    await rows.write.mode("append").partitionBy("day").json(`${root}/staged${id}`);
+    if (kind === "disk") await cp(`${root}/staged${id}`, `${root}/in`, { recursive: true });
+    for (const [key, object] of [...store.objects]) store.objects.set(key.replace(`/staged${id}/`, "/in/"), object);
+    expect(await run(folder, filesOf(`${root}/in`))).toEqual([id]);
+  }
+});
+
+test("a marker that arrives after its file was read does not make a touched file new", async () => {
+  const folder = await newFolder(directory);
+  await deliver(`${folder}/in/part-00000.json`, [{ id: 1 }]);
+  const query = await stream(tutti)
+    .schema(Id)
+    .json(`${folder}/in`)
+    .writeTo(() => undefined, { checkpoint: `${folder}/checkpoint` });
+  await query.processAllAvailable();
+  await writeFile(`${folder}/in/_tutti_write_1`, "");
+  await query.processAllAvailable();
+  await query.stop();
+  await utimes(`${folder}/in/part-00000.json`, 1, 1);
+  expect(await run(folder)).toEqual([]);
+});
+
+test("a stream continues if a file that it has read is archived and cannot be downloaded", async () => {
+  const [folder, input] = [await newFolder(directory), "s3://lake/in"];
+  await append(1).json(input);
+  await run(folder, filesOf(input));
+  await keepOnlyPaths(folder);
+  await append(2).json(input);
+  store.fail = ({ method, key }) => (method === "GET" && key === "lake/in/part-00000.json" ? 403 : undefined);
+  expect(await run(folder, filesOf(input))).toEqual([2, expect.stringContaining("cannot check it for changes")]);
+});
+
+test("an unchanged object is not requested again, although only its listing has milliseconds", async () => {
+  const [folder, input, name] = [await newFolder(directory), "s3://lake/in", "lake/in/part-00000.json"];
+  await append(1).json(input);
+  for (const [key, object] of store.objects) store.objects.set(key, { ...object, modifiedMs: 1500 });
+  await run(folder, filesOf(input));
+  const requested: string[] = [];
+  store.fail = ({ key }) => void requested.push(key);
+  expect(await run(folder, filesOf(input))).toEqual([]);
+  expect(requested).not.toContain(name);
+});

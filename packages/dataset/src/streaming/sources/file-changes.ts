@@ -1,5 +1,8 @@
 // Compares the files that a stream knows with those that have their names. Times only save work: an untouched file needs no checksum.
-import { inParallel, warnOnce } from "@tutti/stdx";
+import { crc32 } from "node:zlib";
+import { inParallel, warnOnce, type WarningCode } from "@tutti/stdx";
+import { DatasetError } from "../../base/dataset-error.ts";
+import type { FileVersion } from "../../files/file-access.ts";
 import { versionKey } from "../../files/file-version.ts";
 import type { FoundFile } from "../../files/find-files.ts";
 import { isRemote, locate } from "../../files/location.ts";
@@ -12,11 +15,24 @@ export type ListedFiles = ReadonlyMap<string, KnownFile & Pick<FoundFile, "bytes
 
 const shownPathsMax = 10;
 
+/** Starts the `writeId` of a file whose directory has several markers. */
+const ambiguous = "?";
+
+/** Returns the form in which a stream compares and stores a file. */
+export function knownFileOf(file: FileVersion & Pick<KnownFile, "path" | "writeId">): KnownFile {
+  const { path, writeId, modifiedMs, tag } = file;
+  // The listing of a bucket may have milliseconds, which the headers of its objects lack.
+  const version = versionKey(tag === undefined ? file : { ...file, modifiedMs: modifiedMs - (modifiedMs % 1000) });
+  if (writeId?.includes(",") !== true) return { path, version, writeId };
+  // Merged outputs have several markers, which identify no file. So has a bucket that denies the removal of an old one.
+  return { path, version, writeId: isRemote(path) ? ambiguous + crc32(writeId) : undefined };
+}
+
 /** True if a later append has reused the name of a known file. */
 export function isLaterWrite(known: KnownFile, { writeId, version }: KnownFile): boolean {
   if (writeId === undefined || writeId === known.writeId || known.version === undefined) return false;
-  // A tool that copies a directory may deliver the marker after the file.
-  return known.writeId !== undefined || version !== known.version;
+  // A tool that copies a directory may deliver the marker after the file, or add that of another output.
+  return version !== known.version || [known.writeId, writeId].every((id) => id?.startsWith(ambiguous) === false);
 }
 
 /** Warns of files that have changed after they were read. They get no update, so that the next run warns again. */
@@ -24,16 +40,23 @@ export async function checkReadFiles(files: readonly KnownFile[], listed: Listed
   const updates = new Map<KnownFile, KnownFile>();
   const changed: string[] = [];
   const uncertain: string[] = [];
+  const unreadable: string[] = [];
   await inParallel(files, async (known) => {
     const { path, content: old } = known;
     const file = listed.get(path);
     if (file === undefined || isLaterWrite(known, file)) return;
     const { bytes, version, writeId = known.writeId } = file;
     if (old !== undefined && old.bytes !== bytes) return void changed.push(path);
-    const isListedAlike = version === known.version && writeId === known.writeId;
-    if (old !== undefined && isListedAlike && old.statusMs === (await statusTimeMs(path))) return;
+    if (old !== undefined && version === known.version && old.statusMs === (await statusTimeMs(path))) {
+      if (writeId !== known.writeId) updates.set(known, { ...known, writeId });
+      return;
+    }
     // An upgrade must not read all earlier input again.
-    const content = await contentOf(path, { bytes, isSampled: old?.isSampled ?? true });
+    const content = await contentOf(path, { bytes, isSampled: old?.isSampled ?? true }).catch((thrown: unknown) => {
+      // The stream does not need the file, which may be in cold storage.
+      if (!(thrown instanceof DatasetError) || !/denied|\b403\b|changed while/i.test(thrown.message)) throw thrown;
+      return void unreadable.push(path);
+    });
     if (content === undefined) return;
     if (old !== undefined && !isSameContent(old, content)) return void changed.push(path);
     if (known.version === undefined && writeId !== undefined) uncertain.push(path);
@@ -44,6 +67,11 @@ export async function checkReadFiles(files: readonly KnownFile[], listed: Listed
     "has changed, but a stream reads each name once; rename it to read it again, remove it, or use tail() for a growing file",
   );
   warnOf(uncertain, "may have new rows, but an earlier release has read a file of this name; rename it to read it");
+  warnOf(
+    unreadable,
+    "was read earlier, but is not readable, so the stream cannot check it for changes",
+    "TUTTI_OPERATION",
+  );
   return updates;
 }
 
@@ -64,18 +92,19 @@ async function describe(known: KnownFile, listed: ListedFiles): Promise<KnownFil
   const place = locate(path);
   const status = await place.files.look(place.path);
   if (status === undefined) return null;
-  const [version, last] = [versionKey(status), listed.get(path) ?? known];
+  const [{ version }, last] = [knownFileOf({ ...status, path }), listed.get(path) ?? known];
   const hasSameWrite = version === last.version || /^https?:/i.test(path);
-  const [writeId = known.writeId] = hasSameWrite ? [last.writeId] : await identifyWrites(place.files, [place.path]);
+  const [id] = hasSameWrite ? [last.writeId] : await identifyWrites(place.files, [place.path]);
+  const { writeId = known.writeId } = knownFileOf({ ...status, path, writeId: id });
   if (isLaterWrite(known, { path, version, writeId })) return null;
   const content = await contentOf(path, { bytes: status.bytes, isSampled: known.content?.isSampled ?? isRemote(path) });
   return content === undefined ? null : { path, version, writeId, content };
 }
 
-function warnOf(paths: readonly string[], problem: string): void {
+function warnOf(paths: readonly string[], problem: string, code: WarningCode = "TUTTI_DROPPED_DATA"): void {
   const [first, ...others] = paths.toSorted().slice(0, shownPathsMax);
   if (first === undefined) return;
   const more = paths.length > shownPathsMax ? ` and ${paths.length - shownPathsMax} more` : "";
   const rest = others.length === 0 ? "" : `; the same applies to ${others.join(", ")}${more}`;
-  warnOnce("TUTTI_DROPPED_DATA", `${first} ${problem}${rest}`);
+  warnOnce(code, `${first} ${problem}${rest}`);
 }

@@ -2,11 +2,10 @@ import { setTimeout as delay } from "node:timers/promises";
 import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { findFiles, findRoot, type FoundFile } from "../../files/find-files.ts";
-import { versionKey } from "../../files/file-version.ts";
 import { isRemote, locate } from "../../files/location.ts";
 import { fileLocation, isWithin } from "../file-location.ts";
 import type { StreamSource } from "../../frame/streams/stream-source.ts";
-import { checkReadFiles, describeBatch, isLaterWrite, type ListedFiles } from "./file-changes.ts";
+import { checkReadFiles, describeBatch, isLaterWrite, knownFileOf, type ListedFiles } from "./file-changes.ts";
 import { FoundFiles, type KnownFile } from "./found-files.ts";
 import { readFiles, skipMissing, type FileReading } from "./read-files.ts";
 
@@ -38,8 +37,8 @@ export function fileSource(parts: FileSourceParts): StreamSource<FileOffset> {
   const { path, filesPerBatch, bytesPerBatch, isRaw = false, isTable = false } = parts;
   const found = new FoundFiles(path, { isTable });
   let lastListed: ListedFiles = new Map();
-  /** The version in which this run has last compared each file. */
-  const checked = new WeakMap<KnownFile, string | undefined>();
+  /** The entry of the listing with which this run has last compared each file. */
+  const checked = new WeakMap<KnownFile, KnownFile | undefined>();
   let ownOutputs: readonly string[] = [];
   /** Files before this position are never read again. */
   let forgotten = 0;
@@ -85,9 +84,9 @@ export function fileSource(parts: FileSourceParts): StreamSource<FileOffset> {
     await found.forgetRemoved(forgotten, (name) => lastListed.has(name));
     const touched = found
       .slice(0, forgotten)
-      .filter((file) => checked.get(file) !== lastListed.get(file.path)?.version);
+      .filter((file) => !isListedAlike(checked.get(file), lastListed.get(file.path)));
     await found.update(await checkReadFiles(touched, lastListed));
-    for (const file of touched) checked.set(file, lastListed.get(file.path)?.version);
+    for (const file of touched) checked.set(file, lastListed.get(file.path));
     const news = present.filter((file) => isNew(knownFileOf(file)));
     await found.add(news.sort((left, right) => left.modifiedMs - right.modifiedMs).map(knownFileOf));
     listingMs = performance.now() - startedMs;
@@ -144,8 +143,8 @@ export function fileSource(parts: FileSourceParts): StreamSource<FileOffset> {
   };
 }
 
-function knownFileOf(file: FoundFile): KnownFile {
-  return { path: file.path, version: versionKey(file), writeId: file.writeId };
+function isListedAlike(left: KnownFile | undefined, right: KnownFile | undefined): boolean {
+  return left?.version === right?.version && left?.writeId === right?.writeId;
 }
 
 function isGlob(path: string): boolean {
