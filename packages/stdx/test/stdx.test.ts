@@ -2,9 +2,17 @@ import { expect, test } from "vitest";
 import fc from "fast-check";
 import { getHeapSpaceStatistics, setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
-import { EventEmitter } from "node:events";
+import { EventEmitter, getEventListeners } from "node:events";
 import { collectUncaughtErrors } from "@tutti/testkit";
-import { assert, ChurningMap, createPrng, guardListeners, InvariantError, linkSignals } from "../src/index.ts";
+import {
+  assert,
+  ChurningMap,
+  createPrng,
+  guardListeners,
+  InvariantError,
+  linkSignals,
+  raceAbort,
+} from "../src/index.ts";
 
 test("a violated invariant is reported with the statement that should be true", () => {
   expect(() => assert(false, "a quorum is never empty")).toThrow(InvariantError);
@@ -140,4 +148,18 @@ test("a listener that throws does not stop the others, and its error is not lost
   expect(received).toEqual(["once", "always", "always"]);
   await new Promise(setImmediate);
   expect(uncaught.errors).toEqual([error]);
+});
+
+test("waits for one signal share a listener, which leaves with the last of them", async () => {
+  const controller = new AbortController();
+  const race = (work: Promise<unknown>) => raceAbort(work, controller.signal, () => new Error("ended")).catch(String);
+  const listeners = () => getEventListeners(controller.signal, "abort");
+  await race(Promise.resolve());
+  expect(listeners()).toHaveLength(0);
+  const never = new Promise(() => undefined);
+  const waits = [race(never), race(never), race(Promise.resolve("done"))];
+  await waits[2];
+  expect(listeners()).toHaveLength(1);
+  controller.abort();
+  expect(await Promise.all(waits)).toEqual(["Error: ended", "Error: ended", "done"]);
 });
