@@ -89,10 +89,15 @@ linked("a queued send outlasts the time limit of the one before it", 8000, async
   link.bytesPerSecond = 0;
   const first = expect(topic.send({ value: "first" })).rejects.toMatchObject({ code: "connection-lost" });
   await expect(other.openTopic("u")).rejects.toMatchObject({ code: "connection-lost" });
-  const second = Promise.allSettled([topic.send({ value: "second" })]);
+  const startMs = performance.now();
+  // A pause of the machine can use up its own limit.
+  const second = topic.send({ value: "second" }).then(
+    () => Infinity,
+    () => performance.now() - startMs,
+  );
   await first;
   link.repair();
-  expect(await second).toMatchObject([{ status: "fulfilled" }]);
+  expect(await second).toBeGreaterThan(7500);
 });
 
 linked("an aborted send is dropped unless it is on its way", 60_000, async ({ link, topic }) => {

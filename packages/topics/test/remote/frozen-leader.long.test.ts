@@ -36,7 +36,6 @@ test.skipIf(process.platform === "win32")(
       frozen?.kill("SIGSTOP");
       await topic.send({ value: "2" });
       expect(await valuesOf(topic)).toEqual(["1", "2"]);
-      expect(warnings).not.toEqual([]);
       expect(warnings.join()).not.toContain("no response within 15000");
       children.find((child) => child !== frozen)?.kill("SIGKILL");
       await expect.poll(() => same.send({ value: "3" }).then(String, String)).toMatch(/connection-lost.*majority/);

@@ -34,6 +34,6 @@ test("a follower decides about changes of ACLs and new topics by the leader's la
     await use(`denied${round}`);
   }
   await expect
-    .poll(async () => (await leader.topics.fetchTopics()).map(({ name }) => name).join(""), { timeout: 20_000 })
+    .poll(async () => (await leader.topics.fetchTopics()).map(({ name }) => name).join(""))
     .toMatch(/^(allowed\d){10}$/);
 });
