@@ -75,7 +75,7 @@ test.each([
   for (const id of [1, 2]) await restart(id, [1, 2]);
   expect(replica(3).status().isRemoved).toBe(!stopsFirst);
   await restart(3, [1, 2, 3]);
-  expect(replica(3).status()).toMatchObject({ isRemoved: false, leader: expect.any(Number) });
+  expect(replica(3).status()).toMatchObject({ isRemoved: false, leader: expect.any(Number) as unknown });
   expect(replica(3).config().voters).toEqual([1, 2]);
   for (const id of [1, 2]) await restart(id, [1, 2, 3]);
   expect(replica(3).config().voters).toEqual([1, 2, 3]);
