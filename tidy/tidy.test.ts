@@ -14,7 +14,7 @@ const sources = globSync(
 /** True for code that a tool writes. */
 const isGenerated = (file: string): boolean => file.startsWith("packages/dataset/src/spark/wire/");
 
-test("every source file is tidy", { timeout: 60_000 }, () => {
+test("every source file is tidy", () => {
   const findings = sources
     .filter((file) => !file.startsWith("tidy/") && !isGenerated(file))
     .flatMap((file) =>
