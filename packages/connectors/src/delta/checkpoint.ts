@@ -1,12 +1,17 @@
-import { createContext, expr, struct, t, type Context, type DataFrame, type Type } from "@tutti/dataset";
+import { createContext, DatasetError, expr, struct, t, type Context, type DataFrame, type Type } from "@tutti/dataset";
 import { storage } from "@tutti/dataset/tables";
+import { warnLate } from "@tutti/stdx";
+import { messageOf } from "../shared/with-retries.ts";
 import type { Action } from "./actions.ts";
 import {
+  listLog,
   logPath,
   mapFields,
+  mapRequests,
   pathOfUri,
   readActions,
   readCheckpointHint,
+  readCommit,
   versionName,
   withoutNulls,
   type TableAccess,
@@ -81,8 +86,58 @@ function frameOf(tutti: Context, paths: readonly string[]): DataFrame {
   return tutti.read.from({ name: paths.join(", "), open: () => ({ schema, scan: () => scan }) });
 }
 
-/** Returns the actions of some kinds in a checkpoint and its sidecar files. */
+/** Returns the actions of some kinds in a checkpoint. If it is damaged, they come from an earlier one and the commits in between. */
 export async function readCheckpoint(
+  names: readonly string[],
+  kinds: readonly Kind[],
+  access: TableAccess,
+): Promise<readonly Action[]> {
+  try {
+    return await readCheckpointFiles(names, kinds, access);
+  } catch (cause) {
+    if (!mayBeDamage(cause, access)) throw cause;
+    const [name = ""] = names;
+    const [version, what] = [Number.parseInt(name, 10), `the checkpoint ${logPath(access.root, name)} cannot be read`];
+    const [at = -1, earlier = []] = [...(await listLog(access)).checkpoints].findLast(([one]) => one < version) ?? [];
+    const hasFirst = (await readCommit(at + 1, access)) !== undefined;
+    const versions = Array.from({ length: hasFirst ? version - at : 1 }, (_, index) => at + 1 + index);
+    const commits = await mapRequests(versions, (one) => readCommit(one, access));
+    if (!commits.every((one) => one !== undefined))
+      throw new DatasetError(
+        cause.code,
+        `${what}, and the log lacks commit ${at + 1 + commits.indexOf(undefined)}; restore one of them from a backup: ${messageOf(cause)}`,
+        { cause },
+      );
+    const actions = latestOf([await readCheckpoint(earlier, kinds, access), ...commits].flat());
+    warnLate(
+      "TUTTI_OPERATION",
+      `${what}, so the commits before it are read instead; if it is damaged, remove it and _last_checkpoint`,
+    );
+    return actions.filter((action) => kinds.some((kind) => kind in action));
+  }
+}
+
+function mayBeDamage(thrown: unknown, { signal }: TableAccess): thrown is DatasetError {
+  return (
+    thrown instanceof DatasetError &&
+    signal?.aborted !== true &&
+    !["not-found", "out-of-memory", "write-failed"].includes(thrown.code)
+  );
+}
+
+/** Keeps the last action for each file, domain and stream, and the last one of each other kind. */
+function latestOf(actions: readonly Action[]): readonly Action[] {
+  const subjectOf = (action: Action): string => {
+    const named = action.add ?? action.remove;
+    return named
+      ? keyOf(named)
+      : `\0${Object.keys(action).join()} ${action.domainMetadata?.domain ?? action.txn?.appId}`;
+  };
+  return [...new Map(actions.map((action) => [subjectOf(action), action])).values()];
+}
+
+/** Returns the actions of some kinds in a checkpoint and its sidecar files. */
+export async function readCheckpointFiles(
   names: readonly string[],
   kinds: readonly Kind[],
   { root, signal }: TableAccess,
@@ -116,32 +171,42 @@ const keySql = `coalesce(${["add", "remove"]
   })
   .join(", ")}, domainMetadata.domain)`;
 
-/** Writes a version as a classic checkpoint. The engine copies the unchanged rows of the previous one, so that JavaScript sees only the new. */
+/** Writes a version as a classic checkpoint. */
 export async function writeCheckpoint(snapshot: Snapshot, access: TableAccess): Promise<void> {
-  const { root, signal } = access;
-  const { version, protocol, metadata, transactions, checkpoint, tail } = snapshot;
+  const [{ root }, { version, protocol, checkpoint }] = [access, snapshot];
   const mayHaveSidecars =
     protocol.readerFeatures?.includes("v2Checkpoint") === true || checkpoint.names.some((name) => name.includes("-"));
-  const older = mayHaveSidecars
-    ? await readCheckpoint(checkpoint.names, ["add", "remove", "domainMetadata"], access)
-    : [];
-  const changed = new Map<string, Action>();
-  for (const action of [older, ...tail].flat()) {
-    const named = action.add ?? action.remove;
-    if (named !== undefined) changed.set(keyOf(named), action);
-    if (action.domainMetadata !== undefined) changed.set(`\0${action.domainMetadata.domain}`, action);
-  }
+  const rowCount = await writeRows(snapshot, { isCopied: !mayHaveSidecars }, access).catch((thrown: unknown) => {
+    if (mayHaveSidecars || !mayBeDamage(thrown, access)) throw thrown;
+    return writeRows(snapshot, { isCopied: false }, access);
+  });
+  if (rowCount === 0 || ((await readCheckpointHint(access))?.version ?? -1) > version) return;
+  // Readers list the log if this hint is missing.
+  await storage.remove(logPath(root, "_last_checkpoint"));
+  await storage.create(logPath(root, "_last_checkpoint"), JSON.stringify({ version, size: rowCount }));
+}
+
+/** `isCopied`: the engine copies the unchanged rows of the previous checkpoint, so that JavaScript sees only the new. */
+async function writeRows(
+  snapshot: Snapshot,
+  { isCopied }: { readonly isCopied: boolean },
+  access: TableAccess,
+): Promise<number> {
+  const { root, signal } = access;
+  const { version, protocol, metadata, transactions, checkpoint, tail } = snapshot;
+  const older = isCopied ? [] : await readCheckpoint(checkpoint.names, ["add", "remove", "domainMetadata"], access);
+  const changed = latestOf(
+    [older, ...tail].flat().filter((action) => action.add ?? action.remove ?? action.domainMetadata),
+  );
   const head = [
     { protocol },
     { metaData: { configuration: {}, ...metadata } },
     ...Array.from(transactions.values(), (txn) => ({ txn })),
   ];
-  const rows = [...head, ...changed.values()].map(
-    (action) => withMaps(action) as Record<keyof typeof columns, unknown>,
-  );
+  const rows = [...head, ...changed].map((action) => withMaps(action) as Record<keyof typeof columns, unknown>);
   const { rowCount } = await withContext((tutti) => {
     const fresh = tutti.createDataFrame(rows, struct(columns));
-    const previous = frameOf(tutti, mayHaveSidecars ? [] : checkpoint.names.map((name) => logPath(root, name))).drop(
+    const previous = frameOf(tutti, isCopied ? checkpoint.names.map((name) => logPath(root, name)) : []).drop(
       "sidecar",
     );
     const sql = `FROM (FROM :fresh UNION ALL FROM :previous WHERE ${keySql} NOT IN (SELECT coalesce(${keySql}, '') FROM :fresh))
@@ -151,10 +216,7 @@ export async function writeCheckpoint(snapshot: Snapshot, access: TableAccess): 
       .mode("ignore")
       .parquet(logPath(root, classicName(version)), { singleFile: true, ...(signal && { signal }) });
   });
-  if (rowCount === 0 || ((await readCheckpointHint(access))?.version ?? -1) > version) return;
-  // Readers list the log if this hint is missing.
-  await storage.remove(logPath(root, "_last_checkpoint"));
-  await storage.create(logPath(root, "_last_checkpoint"), JSON.stringify({ version, size: rowCount }));
+  return rowCount;
 }
 
 function withMaps(value: unknown): unknown {

@@ -1,6 +1,7 @@
 import { storage } from "@tutti/dataset/tables";
 import { commitTimeMs, listLog, logPath, type LogListing, type TableAccess } from "./log-files.ts";
 import type { Metadata } from "./actions.ts";
+import { readCheckpointFiles } from "./checkpoint.ts";
 import type { Snapshot } from "./snapshot.ts";
 import { hourMs, propertyOf } from "./table-properties.ts";
 
@@ -40,10 +41,12 @@ function oldestPartOf(listing: LogListing): OldestPart {
 async function removeExpired({ names, checkpoints }: OldestPart, oldestMs: number, access: TableAccess): Promise<void> {
   const { root, signal } = access;
   for (; checkpoints[0] !== undefined; checkpoints.shift()) {
-    const [version, [file = ""]] = checkpoints[0];
+    const [version, files] = checkpoints[0];
     const timeMs = await commitTimeMs(version, access);
     if (timeMs !== undefined && timeMs > oldestMs) return;
-    if (!timeMs || !(await storage.stat(logPath(root, file), { signal }))?.bytes) continue;
+    if (!timeMs || !(Number.parseInt(names[0] ?? "", 10) < version)) continue;
+    // Readers need the commits before a damaged checkpoint.
+    if ((await readCheckpointFiles(files, ["protocol"], access).catch(() => [])).length === 0) continue;
     // Writers rely on the oldest commits being removed first.
     while (Number.parseInt(names[0] ?? "", 10) < version)
       await storage.remove(logPath(root, names.shift() as string), { signal });
