@@ -6,7 +6,7 @@ import {
   type ScanRequest,
   type TableFile,
 } from "@tutti/dataset";
-import { listDataFiles, parseType, prunePartitions } from "@tutti/dataset/tables";
+import { listDataFiles, withoutUncommitted, parseType, prunePartitions } from "@tutti/dataset/tables";
 import { warnOnce } from "@tutti/stdx";
 import {
   getPartitionNames,
@@ -51,7 +51,9 @@ async function planScan(scanned: ScannedTable, request: ScanRequest): Promise<Fi
   const { table, address } = scanned;
   const { filters, signal } = request;
   if (table.partitionColumns.length === 0)
-    return { files: await filesOf({ values: [], storage: table.storage }, scanned, request) };
+    return {
+      files: await withoutUncommitted(await filesOf({ values: [], storage: table.storage }, scanned, request), signal),
+    };
   // The metastore's own filters would need values in their text, and compare by the collation of its database.
   const names = await getPartitionNames({ ...address, signal });
   const { kept, ...pushdown } = prunePartitions(names, table.partitionColumns.map(fieldOf), filters);
@@ -61,7 +63,7 @@ async function planScan(scanned: ScannedTable, request: ScanRequest): Promise<Fi
     const some = partitions.slice(first, first + listingsAtOnce);
     lists.push(...(await Promise.all(some.map((partition) => filesOf(partition, scanned, request)))));
   }
-  return { files: lists.flat(), ...pushdown };
+  return { files: await withoutUncommitted(lists.flat(), signal), ...pushdown };
 }
 
 async function filesOf(

@@ -38,8 +38,14 @@ export interface FileAccess {
    * two processes only one can create a name.
    */
   create(name: string, content: string): Promise<boolean>;
-  /** Creates a directory and its parents. Keeps a directory that exists. */
-  makeDirectory(name: string): Promise<void>;
+  /** Creates a directory and its parents, durably unless `isSynced` is false. Keeps a directory that exists. */
+  makeDirectory(name: string, options?: { readonly isSynced: boolean }): Promise<void>;
+  /** Makes the contents of files and the entries of directories survive a power cut. undefined: that is up to the store. */
+  readonly sync?: (names: readonly string[]) => Promise<void>;
+  /** Rejects if this process may not add or remove a file of this name. Changes no data. undefined: the store cannot tell. */
+  readonly checkAccess?: (name: string, action: "add" | "remove") => Promise<void>;
+  /** True if a file appears in one step when its writer is closed. */
+  readonly hasAtomicWrites?: boolean;
   /** Renames atomically. Rejects with `output-exists` instead of replacing a directory that is not empty. */
   rename(from: string, to: string): Promise<void>;
   /** Removes a directory if it is empty. undefined: the store cannot do that in one step. */

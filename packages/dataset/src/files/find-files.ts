@@ -13,7 +13,7 @@ import { sinkLogName } from "./paths/sink-log.ts";
 import { isTableData } from "./paths/table-format.ts";
 import { pathIn, withListing } from "./with-listing.ts";
 import { withoutAliases } from "./without-aliases.ts";
-import { identifyWrites } from "./write-markers.ts";
+import { findUncommitted, identifyWrites } from "./write-markers.ts";
 
 /** A file to read, with its status when it was found. */
 export interface FoundFile extends FileVersion {
@@ -152,8 +152,15 @@ async function searchOnce(
   if (glob !== undefined && selection.files.length + selection.skipped.length === 0) {
     throw new DatasetError("not-found", `${pattern} does not exist, and matches no files`);
   }
+  const names = selection.files.map(({ name }) => pathIn(root, name));
+  // An append may have ended or begun during the listing, so its marker counts in that listing and in a new one.
+  const uncommitted = new Set([
+    ...(await findUncommitted(files, names)),
+    ...(await findUncommitted(place.files, names)),
+  ]);
   const found: FoundFile[] = [];
   for (const { name, entry, partition } of await withoutAliases(selection.files, root)) {
+    if (uncommitted.has(pathIn(root, name))) continue;
     const status = entry.status ?? (await files.look(pathIn(root, name)));
     if (status !== undefined) found.push({ ...status, path: nameOf(name), partition });
   }

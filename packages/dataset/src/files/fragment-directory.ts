@@ -12,6 +12,11 @@ function fragmentPrefix(pid: number): string {
   return `${prefix}${pid}-`;
 }
 
+/** True if a name is in a temporary directory of this process, so that nobody reads it after a power cut. */
+export function isTemporary(name: string): boolean {
+  return name.includes(path.sep + fragmentPrefix(process.pid));
+}
+
 /** The name of a temporary directory that its owner creates only if it needs it. */
 export type ReservedDirectory = Pick<FragmentDirectory, "path"> & { readonly remove: () => Promise<void> };
 

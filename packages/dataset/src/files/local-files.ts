@@ -6,19 +6,20 @@ import {
   open,
   readdir,
   realpath,
-  rename,
-  rm,
   stat,
-  unlink,
   type FileHandle,
   rmdir,
   access,
   constants,
 } from "node:fs/promises";
 import type { Dirent, Stats } from "node:fs";
-import { join } from "node:path";
-import { warnOnce } from "@tutti/stdx";
+import { dirname, join } from "node:path";
+import { inParallel, warnOnce } from "@tutti/stdx";
+import { makeDirectoryDurably, removeWithRetry, renameWithRetry, syncDirectory } from "@tutti/stdx/files";
 import { DatasetError } from "../base/dataset-error.ts";
+import { cleanUp } from "./publish/clean-up.ts";
+import { creationFailure } from "./creation-errors.ts";
+import { isTemporary } from "./fragment-directory.ts";
 import type { FileAccess, FileKind, FileReader, FileWriter } from "./file-access.ts";
 
 /** The files of this machine, including mounted ones. */
@@ -61,26 +62,50 @@ export const localFiles: FileAccess = {
       return true;
     } catch (thrown) {
       if ((thrown as NodeJS.ErrnoException).code === "EEXIST") return false;
-      throw new DatasetError("write-failed", `${name} cannot be written: ${String(thrown)}`, { cause: thrown });
+      throw creationFailure(name, thrown);
     } finally {
-      // It is missing if it could not be opened.
-      await unlink(pending).catch((thrown: unknown) => {
-        if ((thrown as NodeJS.ErrnoException).code !== "ENOENT") throw thrown;
-      });
+      await cleanUp(removeWithRetry(pending));
     }
   },
-  async makeDirectory(name) {
-    await writing(name, mkdir(name, { recursive: true }));
+  async makeDirectory(name, { isSynced } = { isSynced: !isTemporary(name) }) {
+    await writing<unknown>(name, isSynced ? makeDirectoryDurably(name) : mkdir(name, { recursive: true }));
   },
+  async sync(names) {
+    await inParallel(
+      names.filter((name) => !isTemporary(name)),
+      syncEntry,
+    );
+  },
+  checkAccess: (name) => checkWritable(dirname(name)),
   async rename(from, to) {
-    await writing(to, rename(from, to));
+    await writing(to, renameWithRetry(from, to));
   },
   // A directory that stays does no harm.
   prune: (directory) => rmdir(directory).catch(() => undefined),
   async remove(name) {
-    await writing(name, rm(name, { recursive: true, force: true }));
+    await writing(name, removeWithRetry(name, { recursive: true }));
   },
 };
+
+async function syncEntry(name: string): Promise<void> {
+  try {
+    // Windows syncs only files that are open for writing. Other systems sync a file like a directory.
+    if (process.platform !== "win32" || (await stat(name)).isDirectory()) return await syncDirectory(name);
+    const file = await open(name, "r+");
+    await file.sync().finally(() => file.close());
+  } catch (thrown) {
+    if (["EINVAL", "ENOTSUP", "EISDIR", "EPERM"].includes((thrown as NodeJS.ErrnoException).code ?? "")) return;
+    throw new DatasetError("write-failed", `${name} cannot be synced to disk: ${String(thrown)}`, { cause: thrown });
+  }
+}
+
+/** Checks a directory, or the nearest parent if it is missing. The last separator makes a file of this name fail. */
+async function checkWritable(directory: string): Promise<void> {
+  await access(join(directory, "/"), constants.W_OK | constants.X_OK).catch((cause: NodeJS.ErrnoException) => {
+    if (cause.code === "ENOENT" && dirname(directory) !== directory) return checkWritable(dirname(directory));
+    throw new DatasetError("write-failed", `${directory} cannot be written: ${String(cause)}`, { cause });
+  });
+}
 
 /** The `glob` of Node.js takes a directory that it cannot read for an empty one. */
 async function warnOfDenied(cwd: string, pattern: string): Promise<void> {

@@ -3,7 +3,7 @@ import { closeSync, existsSync, fsync, linkSync, openSync, unlinkSync, writeFile
 import { statfs, unlink } from "node:fs/promises";
 import path from "node:path";
 import { promisify } from "node:util";
-import { DatasetError } from "../base/dataset-error.ts";
+import { creationFailure } from "./creation-errors.ts";
 import { entryName, isRemote, locate } from "./location.ts";
 import { syncDirectory } from "./sync-files.ts";
 
@@ -46,8 +46,6 @@ const sync: (file: number) => Promise<void> = promisify(fsync);
 /** Only syncs and removals go to the thread pool. The other calls end in the kernel's cache, and take less than a trip to the pool. */
 function filesOnDisk(root: string): NumberedFiles {
   const pathOf = (name: number | string): string => path.join(root, String(name));
-  const failed = (name: number, cause: unknown): DatasetError =>
-    new DatasetError("write-failed", `${pathOf(name)} cannot be written: ${String(cause)}`, { cause });
   const syncWith = async (name: string, content?: string): Promise<void> => {
     const file = openSync(name, content === undefined ? "r" : "wx");
     try {
@@ -68,7 +66,7 @@ function filesOnDisk(root: string): NumberedFiles {
         return true;
       } catch (thrown) {
         if ((thrown as NodeJS.ErrnoException).code === "EEXIST") return false;
-        throw failed(name, thrown);
+        throw creationFailure(pathOf(name), thrown);
       }
     },
     has: async (name) => existsSync(pathOf(name)),
@@ -76,7 +74,7 @@ function filesOnDisk(root: string): NumberedFiles {
       try {
         await unlink(pathOf(name));
       } catch (thrown) {
-        if ((thrown as NodeJS.ErrnoException).code !== "ENOENT") throw failed(name, thrown);
+        if ((thrown as NodeJS.ErrnoException).code !== "ENOENT") throw creationFailure(pathOf(name), thrown);
       }
     },
   };

@@ -5,6 +5,7 @@ import { attemptName } from "./attempt-name.ts";
 import { checkOutput } from "./find-table.ts";
 import { entryName, locate, type Location } from "./location.ts";
 import type { OutputPart } from "./output-committer.ts";
+import { cleanUp } from "./publish/clean-up.ts";
 import { openWriter } from "./read-file.ts";
 import type { SaveMode } from "./save-mode.ts";
 
@@ -61,6 +62,6 @@ export async function writeDirectory<W extends { readonly parts: readonly Output
     await pending.commit(written.parts, scope);
     return written;
   } finally {
-    await pending.abort();
+    await cleanUp(pending.abort());
   }
 }

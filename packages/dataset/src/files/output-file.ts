@@ -1,10 +1,14 @@
 import path from "node:path";
 import type { QueryScope } from "../base/query-scope.ts";
-import { withCommitAtRename } from "./commit-by-rename.ts";
+import { outputExists, publishByRename } from "./commit-by-rename.ts";
 import { DatasetError } from "../base/dataset-error.ts";
+import { openFragmentDirectory } from "./fragment-directory.ts";
 import { locate } from "./location.ts";
 import { joinPath } from "./paths/join-path.ts";
+import { cleanUp } from "./publish/clean-up.ts";
+import { isDenied } from "./s3/s3-client.ts";
 import type { SaveMode } from "./save-mode.ts";
+import { copyFile } from "./copy-file.ts";
 
 /**
  * Writes a single file whole or not at all. `write` writes it into a pending directory, and returns its name there and its number of
@@ -21,16 +25,34 @@ export async function writeFile(
   if ((target.endsWith("/") || target.endsWith(path.sep)) && mode !== "ignore") {
     throw new DatasetError("invalid-argument", `with singleFile, the path must not end with a slash, got ${output}`);
   }
-  if ((await files.look(target))?.kind === "directory" && mode !== "ignore") {
+  const old = await files.look(target);
+  if (old?.kind === "directory" && mode !== "ignore") {
     throw new DatasetError("output-exists", `${output} is a directory; remove it or choose another name`);
+  }
+  if (files.hasAtomicWrites === true) {
+    if (old !== undefined && mode === "ignore") return 0;
+    if (old !== undefined && mode === "errorIfExists") throw outputExists(output);
+    const local = await openFragmentDirectory();
+    try {
+      const [name, rowCount] = await write(local.path);
+      await copyFile(path.join(local.path, name), output, {
+        signal,
+        commit: (close) => scope.changes.apply(close, isDenied),
+      });
+      return rowCount;
+    } finally {
+      await cleanUp(local.remove());
+    }
   }
   const pending = await outputs.prepare(target, mode, signal);
   if (pending === undefined) return 0;
   try {
     const [name, rowCount] = await write(nameOf(pending.directory));
-    await withCommitAtRename(locate(output).files, scope).rename(joinPath(pending.directory, name), target);
+    const from = joinPath(pending.directory, name);
+    await files.sync?.([from]);
+    await publishByRename(locate(output).files, { from, to: target }, scope);
     return rowCount;
   } finally {
-    await pending.abort();
+    await cleanUp(pending.abort());
   }
 }

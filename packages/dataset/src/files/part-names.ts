@@ -1,11 +1,9 @@
 import path from "node:path";
 import type { OutputPart } from "./output-committer.ts";
+import type { FilePlace } from "./publish/publish-steps.ts";
 
 /** Returns where the files of a part go, relative to the output. */
-export function placesOf(
-  { attempt, kind, name }: OutputPart,
-  inside: readonly string[],
-): { from: string; to: string }[] {
+export function placesOf({ attempt, kind, name }: OutputPart, inside: readonly string[]): FilePlace[] {
   if (kind === "file") return [{ from: attempt, to: name }];
   return inside
     .filter((file) => file.startsWith(`${attempt}/`))

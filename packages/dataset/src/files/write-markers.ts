@@ -2,7 +2,7 @@ import path from "node:path";
 import { inParallel } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import type { FileAccess } from "./file-access.ts";
-import { parsePartitionName } from "./paths/partition-name.ts";
+import { partitionsUpFrom } from "./paths/partition-name.ts";
 
 // Markers are empty files, so that a program that joins all files of an output gets only its rows.
 
@@ -11,6 +11,9 @@ import { parsePartitionName } from "./paths/partition-name.ts";
  * `part-00000.json`, which a later one can use again. So an output has at most one.
  */
 export const writeMarkerPrefix = "_tutti_write_";
+
+/** Starts the name of the marker of an append that is moving its files into the output, or was killed meanwhile. */
+export const appendMarkerPrefix = "_tutti_append_";
 
 type Lister = Pick<FileAccess, "list">;
 
@@ -31,10 +34,25 @@ export function identifyWrites(files: Lister, names: readonly string[]): Promise
   });
 }
 
+/** Returns the id in the name of a file that was added to an existing output. undefined: the name has none. */
+export function appendIdOf(name: string): string | undefined {
+  return /^part[-\d]*-([\da-f]{8}-[\da-f-]{27})(\.|$)/.exec(path.basename(name))?.[1];
+}
+
+/** Returns those of some listed files whose appends are not committed. */
+export async function findUncommitted(files: FileAccess, names: readonly string[]): Promise<readonly string[]> {
+  // Such a store has claims instead of markers.
+  if (files.surplusIn !== undefined) return [];
+  const appended = names.filter((name) => appendIdOf(name) !== undefined);
+  const ids = new Set(
+    (await inParallel(new Set(appended.flatMap(outputsOf)), markerReader(files, appendMarkerPrefix))).flat(),
+  );
+  return appended.filter((name) => ids.has(appendIdOf(name) ?? ""));
+}
+
 /** Returns the directories that may be the output of a file: its own, and those of which that is a partition. */
 function outputsOf(name: string): readonly string[] {
-  const parent = path.dirname(name);
-  return parsePartitionName(path.basename(parent)) === undefined ? [parent] : [parent, ...outputsOf(parent)];
+  return [name, ...partitionsUpFrom(path.dirname(name))].map((inner) => path.dirname(inner));
 }
 
 /** Returns a function that gives the ids of the markers in a directory, and lists each directory once. */
@@ -47,7 +65,7 @@ function markerReader(files: Lister, prefix: string): (directory: string) => Pro
         return [];
       throw thrown;
     });
-    return entries.flatMap(({ name }) => (name.startsWith(prefix) ? [name.slice(prefix.length)] : []));
+    return entries.flatMap(({ name }) => (name.startsWith(prefix) ? [path.parse(name.slice(prefix.length)).name] : []));
   };
   return (directory) => {
     const ids = known.get(directory) ?? read(directory);

@@ -26,7 +26,7 @@ export {
 } from "./contract-table.ts";
 export { sinkContract, type SinkContractStore } from "./sink-contract.ts";
 export { sourceContract } from "./source-contract.ts";
-export { listDataFiles } from "../files/commits/directory-tree.ts";
+export { listDataFiles, withoutUncommitted } from "../files/commits/directory-tree.ts";
 export { prunePartitions, type KeptPartitions } from "../frame/tables/hive-partitions.ts";
 export {
   constantRange,

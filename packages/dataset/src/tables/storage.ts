@@ -3,7 +3,8 @@ import { reportingAbort } from "../base/aborted.ts";
 import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
 import { entryName, locate } from "../files/location.ts";
 import { chunksOf } from "../files/read-file.ts";
-import { createDurably, isCreationDenied } from "../files/sync-files.ts";
+import { isCreationDenied } from "../files/creation-errors.ts";
+import { createDurably } from "../files/sync-files.ts";
 
 /** Options of the calls of {@link Storage}. */
 export interface StorageOptions {

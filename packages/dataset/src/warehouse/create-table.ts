@@ -1,9 +1,9 @@
 import { warnOnce } from "@tutti/stdx";
 import { randomUUID } from "node:crypto";
 import { DatasetError } from "../base/dataset-error.ts";
-import { successName } from "../files/commit-by-rename.ts";
+import { successName } from "../files/publish/publish-steps.ts";
 import { absoluteName, statusOf, treeOf } from "../files/commits/directory-tree.ts";
-import { stagingName } from "../files/commits/staged-output.ts";
+import { stagingName } from "../files/commits/file-steps.ts";
 import { findFiles } from "../files/find-files.ts";
 import { entryName } from "../files/location.ts";
 import { checkWrittenColumns } from "../frame/io/frame-writer-handle.ts";

@@ -3,7 +3,8 @@ import { inParallel, warnOnce } from "@tutti/stdx";
 import { reportingAbort } from "../base/aborted.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import { absoluteName } from "../files/commits/directory-tree.ts";
-import { copyAcross, removalOf } from "../files/commits/file-steps.ts";
+import { copyFile } from "../files/copy-file.ts";
+import { removalOf } from "../files/commits/file-steps.ts";
 import { findFiles } from "../files/find-files.ts";
 import { entryName, locate } from "../files/location.ts";
 import type { OutputPart } from "../files/output-committer.ts";
@@ -174,7 +175,7 @@ export async function loadData(
   const copy = async (pending: string): Promise<{ readonly parts: readonly OutputPart[] }> => ({
     parts: await inParallel(files.entries(), async ([index, file]) => {
       const attempt = partName(index) + path.extname(file);
-      await copyAcross(file, entryName(pending, attempt), signal);
+      await copyFile(file, entryName(pending, attempt), { signal });
       return { kind: "file", attempt, name: path.posix.join(inner, attempt) } as const;
     }),
   });

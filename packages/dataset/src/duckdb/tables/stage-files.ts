@@ -6,12 +6,13 @@ import { openFragmentDirectory } from "../../files/fragment-directory.ts";
 import { entryName, isRemote, locate } from "../../files/location.ts";
 import { joinPath } from "../../files/paths/join-path.ts";
 import { formatPartitionName } from "../../files/paths/partition-name.ts";
-import { syncFile } from "../../files/sync-files.ts";
-import { upload } from "../../files/upload.ts";
+import { copyFile } from "../../files/copy-file.ts";
+import { syncFiles } from "../../files/publish/publish-steps.ts";
 import type { ColumnStatistics, WrittenTableFile } from "../../frame/tables/table-sink.ts";
 import type { Field, Schema } from "../../plan/data-type.ts";
 import { sqlError, sqlName } from "../../plan/functions/sql-type.ts";
 import type { EngineConnection } from "../connection/engine-connection.ts";
+import { partitionKeysIn } from "../write/partition-keys.ts";
 import type { StoredColumn } from "./stored-columns.ts";
 
 /** The files that the tasks of a write add to a table. Plain data. */
@@ -54,25 +55,31 @@ export async function stageFiles(
   });
   const ids = columns.flatMap(({ name }, index) => (partitionBy.includes(name) ? [] : (stored[index]?.ids ?? [])));
   const storedNameOf = (name: string): string => stored[columns.findIndex((one) => one.name === name)]?.name ?? name;
-  const division = keys.length === 0 ? `FILE_SIZE_BYTES ${fileBytesMax}` : `PARTITION_BY (${keys.join(", ")})`;
+  const keyValues = columns.flatMap((field, index) =>
+    partitionBy.includes(field.name) ? [keySql(`c${index}`, field)] : [],
+  );
+  const table = locate(directory, signal);
   const local = await openFragmentDirectory();
   try {
     const root = path.join(local.path, "files");
+    const layout = await partitionKeysIn(local.path, { names: keys, values: keyValues });
+    const [division = `FILE_SIZE_BYTES ${fileBytesMax}`] = layout.clauses;
     const rows = await connection.copy(
-      `SELECT ${items.join(", ")} FROM (${query})`,
+      `SELECT ${[...items, ...layout.items].join(", ")} FROM (${query})`,
       root,
       `FORMAT parquet, COMPRESSION snappy, RETURN_STATS true, ${division}${ids.length === 0 ? "" : `, FIELD_IDS {${ids.join(", ")}}`}`,
     );
     const written: WrittenTableFile[] = [];
     for (const [file, rowCount, bytes, , statistics] of rows as readonly CopyRow[]) {
       if (Number(rowCount) === 0) continue;
-      const folders = path.relative(root, file).split(path.sep);
+      const folders = path.relative(root, file).split(path.sep).slice(layout.depth);
       const values = partitionBy.map((name, index) => ({ name, value: valueOfKey(folders[index] ?? "") }));
       const name = [
         ...values.map((one) => formatPartitionName({ ...one, name: storedNameOf(one.name) })),
         `part-${jobId}-${randomUUID()}.snappy.parquet`,
       ].join("/");
-      await copyFile(file, entryName(directory, name), signal);
+      await table.files.makeDirectory(path.dirname(joinPath(table.path, name)), { isSynced: false });
+      await copyFile(file, entryName(directory, name), { signal });
       written.push({
         path: name,
         bytes: Number(bytes),
@@ -81,6 +88,12 @@ export async function stageFiles(
         statistics: statisticsOf(statistics, staging),
       });
     }
+    // The commit must not reach the disk before its files.
+    await syncFiles(
+      table.files,
+      table.path,
+      written.map((file) => file.path),
+    );
     return written;
   } finally {
     await local.remove();
@@ -92,14 +105,6 @@ async function checkShared(directory: string): Promise<void> {
   if (isRemote(directory) || (await files.look(root)) !== undefined) return;
   const what = `the table's directory ${root} does not exist on ${hostname()}; workers write the data files, so they must share this directory with the driver`;
   throw new DatasetError("not-found", what);
-}
-
-async function copyFile(file: string, target: string, signal: AbortSignal | undefined): Promise<void> {
-  const { files, path: name } = locate(target, signal);
-  await files.makeDirectory(path.dirname(name));
-  await upload(file, target, signal);
-  // The commit must not reach the disk before its files.
-  await syncFile(target);
 }
 
 /** The prefix keeps the engine from giving a meaning to a value such as `NULL`. */

@@ -4,12 +4,14 @@ import { entryName, isRemote, plainName } from "../../files/location.ts";
 import type { OutputPart } from "../../files/output-committer.ts";
 import { localFiles } from "../../files/local-files.ts";
 import { formatPartitionName, parsePartitionName } from "../../files/paths/partition-name.ts";
-import { upload } from "../../files/upload.ts";
+import { copyFile } from "../../files/copy-file.ts";
+import { filesBelow, moveFiles, type FilePlace } from "../../files/publish/publish-steps.ts";
 import { partName } from "../../files/output-directory.ts";
 import { writtenRowsMax } from "../../frame/formats/excel/write-sheet.ts";
 import type { EngineConnection } from "../connection/engine-connection.ts";
 import { sliceColumn, type FileForm } from "./file-form.ts";
 import { numberFiles } from "./number-files.ts";
+import { partitionKeysIn } from "./partition-keys.ts";
 import { encodeFiles, recodeFiles } from "./recode-files.ts";
 
 /** The name under which an attempt wrote its files, and their number of rows. */
@@ -40,9 +42,14 @@ export async function copyTo(
   const target = entryName(directory, attempt);
   const copy = async (rows: string, file: string, clauses: readonly string[]): Promise<number> =>
     Number((await connection.copy(rows, file, clauses.join(", ")))[0]?.[0]);
-  const write = async (file: string): Promise<number> => {
-    const rowCount = await copy(`SELECT ${form.columns}${slice} FROM (${query})${limit}`, file, form.clauses);
-    if (form.isPartitioned && rowCount === 0) return 0;
+  const write = async (file: string): Promise<readonly [rowCount: number, places: readonly FilePlace[]]> => {
+    const keys = await partitionKeysIn(path.dirname(file), form.folders);
+    const columns = [form.columns, ...keys.items].join(", ");
+    const rowCount = await copy(`SELECT ${columns}${slice} FROM (${query})${limit}`, file, [
+      ...form.clauses,
+      ...keys.clauses,
+    ]);
+    if (form.isPartitioned && rowCount === 0) return [0, []];
     if (division !== undefined && rowCount === 0) {
       await localFiles.remove(file);
       await localFiles.makeDirectory(file);
@@ -55,15 +62,25 @@ export async function copyTo(
     if (encoding !== undefined) await encodeFiles(file, encoding, { connection, signal });
     if (form.recoding !== undefined) await recodeFiles(file, form.recoding, signal);
     if (division !== undefined) await numberFiles(file, division.fileBytesMax);
-    if (form.isPartitioned) await renamePartitions(file);
-    return rowCount;
+    const names = form.isPartitioned || division !== undefined ? await filesBelow(localFiles, file) : [""];
+    return [rowCount, names.map((from) => ({ from, to: from.split("/").slice(keys.depth).map(hiveName).join("/") }))];
   };
-  if (!isRemote(target)) return [attempt, await write(plainName(target))];
+  if (!isRemote(target)) {
+    const file = plainName(target);
+    const [rowCount, places] = await write(file);
+    await moveFiles(
+      localFiles,
+      { from: file, to: file },
+      places.filter(({ from, to }) => from !== to),
+    );
+    return [attempt, rowCount];
+  }
   const local = await openFragmentDirectory();
   try {
     const file = path.join(local.path, attempt);
-    const rowCount = await write(file);
-    await upload(file, target, signal);
+    const [rowCount, places] = await write(file);
+    for (const { from, to } of places)
+      await copyFile(path.join(file, from), to === "" ? target : `${target}/${to}`, { signal });
     signal?.throwIfAborted();
     return [attempt, rowCount];
   } finally {
@@ -72,14 +89,9 @@ export async function copyTo(
 }
 
 /** The engine escapes partition names as URLs. Hive and Spark would read `K%C3%B6ln` as `KÃ¶ln`, so the directories get their names. */
-async function renamePartitions(directory: string): Promise<void> {
-  for (const { name, kind } of await localFiles.list(directory)) {
-    const partition = kind === "directory" ? parsePartitionName(name) : undefined;
-    if (partition === undefined) continue;
-    await renamePartitions(path.join(directory, name));
-    const wanted = formatPartitionName(partition);
-    if (wanted !== name) await localFiles.rename(path.join(directory, name), path.join(directory, wanted));
-  }
+function hiveName(name: string): string {
+  const partition = parsePartitionName(name);
+  return partition === undefined ? name : formatPartitionName(partition);
 }
 
 /** The files in the pending directory of a write. */

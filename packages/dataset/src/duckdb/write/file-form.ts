@@ -17,6 +17,8 @@ export interface FileForm {
   readonly columns: string;
   /** Options of COPY. */
   readonly clauses: readonly string[];
+  /** The columns that name folders, and the values of those that are partitions. */
+  readonly folders: { readonly names: readonly string[]; readonly values: readonly string[] };
   /** File name extension, without the dot. */
   readonly ending: string;
   /** True if the engine writes folders that are named by values. */
@@ -71,10 +73,7 @@ export function fileFormOf(schema: Schema, target: SaveTarget): FileForm {
   };
   const columns = schema.map((field, index) => {
     const sql = `CAST(c${index} AS ${sqlType(field.type)})`;
-    if (partitionBy.includes(field.name)) {
-      // Spark reads an empty value in the name of a directory as NULL.
-      return `${field.type.kind === "string" ? `nullif(${sql}, '')` : sql} AS ${sqlName(field.name)}`;
-    }
+    if (partitionBy.includes(field.name)) return `${partitionValue(field, index)} AS ${sqlName(field.name)}`;
     if (format === "parquet") return `${optional(sql)} AS ${sqlName(field.name)}`;
     if (isPeerFormat(format))
       return `${format === "excel" ? cellText(sql, field.type) : `CAST(${sql} AS ${sqlType(parquetType(field.type))})`} AS tutti_c${index}`;
@@ -96,12 +95,17 @@ export function fileFormOf(schema: Schema, target: SaveTarget): FileForm {
     columns: columns.join(", "),
     clauses: [
       ...clauses,
-      ...(folders.length > 0 ? [`PARTITION_BY (${folders.map(sqlName).join(", ")})`] : []),
       ...(fileBytesMax === undefined ? [] : sizeClauses(format, fileBytesMax / growth)),
       ...(folders.length > 0 || isDivided
         ? ["FILENAME_PATTERN 'part-{i}'", `FILE_EXTENSION '${ending}'`, "OVERWRITE_OR_IGNORE true"]
         : []),
     ],
+    folders: {
+      names: folders.map(sqlName),
+      values: schema.flatMap((field, index) =>
+        partitionBy.includes(field.name) ? [partitionValue(field, index)] : [],
+      ),
+    },
     ending,
     isPartitioned: partitionBy.length > 0,
     hasOneWriter: target.layout !== undefined || format === "excel",
@@ -109,6 +113,12 @@ export function fileFormOf(schema: Schema, target: SaveTarget): FileForm {
     recoding,
     ...(isPeerFormat(format) && { encoding: rowEncodingOf(format, schema, target) }),
   };
+}
+
+/** Spark reads an empty value in the name of a directory as NULL. */
+function partitionValue({ type }: Field, index: number): string {
+  const sql = `CAST(c${index} AS ${sqlType(type)})`;
+  return type.kind === "string" ? `nullif(${sql}, '')` : sql;
 }
 
 function rowEncodingOf(format: PeerFormat, schema: Schema, { partitionBy, options }: SaveTarget): RowEncoding {

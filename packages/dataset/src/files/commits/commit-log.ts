@@ -3,11 +3,11 @@ import { createBackoff } from "@tutti/stdx";
 import { isDeepStrictEqual } from "node:util";
 import { randomUUID } from "node:crypto";
 import type { QueryScope } from "../../base/query-scope.ts";
-import { isCreationDenied } from "../sync-files.ts";
+import { isCreationDenied } from "../creation-errors.ts";
 import { throwIfAborted } from "../../base/aborted.ts";
 import { DatasetError, hasFlag } from "../../base/dataset-error.ts";
 import { absoluteName, relativeName, removeName } from "./directory-tree.ts";
-import { mapNames, runSteps, type FileStep } from "./file-steps.ts";
+import { checkFeasible, mapNames, runSteps, type FileStep } from "./file-steps.ts";
 import { NumberedVersions } from "./numbered-versions.ts";
 
 /** The files of a commit that may not be in their places yet. */
@@ -127,6 +127,7 @@ export class CommitLog<Entry> {
   ): Promise<boolean> {
     const { root, checkSteps } = this.#options;
     await checkSteps(steps);
+    await checkFeasible(steps);
     const commit = {
       id: randomUUID(),
       keys: [...writes.keys()],

@@ -7,6 +7,7 @@ import { localFiles } from "../local-files.ts";
 import { entryName, isRemote, locate, plainName } from "../location.ts";
 import { parsePartitionName } from "../paths/partition-name.ts";
 import { isHidden } from "../paths/select-files.ts";
+import { findUncommitted } from "../write-markers.ts";
 
 /** Returns the one spelling of a name. A relative name starts at `base`. */
 export function absoluteName(name: string, base: string = process.cwd()): string {
@@ -109,6 +110,27 @@ export async function listDataFiles(
   };
   const status = await statusOf(location, signal);
   return status && (await below(location, status));
+}
+
+/**
+ * Removes the files of unfinished appends from the listed files of a table.
+ * @internal
+ */
+export async function withoutUncommitted<Listed extends { readonly path: string }>(
+  listed: readonly Listed[],
+  signal: AbortSignal | undefined,
+): Promise<readonly Listed[]> {
+  const places = listed.map((file) => ({ ...locate(file.path), file }));
+  const lists = await inParallel(
+    Map.groupBy(places, ({ files }) => files),
+    ([files, own]) =>
+      findUncommitted(
+        files.withSignal?.(signal) ?? files,
+        own.map((place) => place.path),
+      ),
+  );
+  const uncommitted = new Set(lists.flat());
+  return places.filter((place) => !uncommitted.has(place.path)).map(({ file }) => file);
 }
 
 /** Returns the directories `a=1/b=2` of these columns, relative to the root. */

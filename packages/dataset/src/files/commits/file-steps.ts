@@ -1,11 +1,17 @@
 import path from "node:path";
 import { randomUUID } from "node:crypto";
 import { inParallel } from "@tutti/stdx";
-import { throwIfAborted } from "../../base/aborted.ts";
+import { copyFile } from "../copy-file.ts";
 import { entryName, isRemote, locate } from "../location.ts";
-import { chunksOfWhole, openWriter, writeWhole } from "../read-file.ts";
-import { syncDirectory, syncFile } from "../sync-files.ts";
+import { joinPath } from "../paths/join-path.ts";
+import { checkSpellings } from "../publish/check-spellings.ts";
+import { cleanUp } from "../publish/clean-up.ts";
+import { checkAccess, mark } from "../publish/publish-steps.ts";
+import { syncDirectory } from "../sync-files.ts";
 import { removeName, statusOf, type DirectoryTree } from "./directory-tree.ts";
+
+/** The hidden directory of an output in which writes stage their files. */
+export const stagingName = ".tutti-staging";
 
 /** A part of a commit. Several processes may carry it out, also at once. */
 export type FileStep =
@@ -26,6 +32,28 @@ export function directoriesOf(steps: readonly FileStep[]): ReadonlySet<string> {
   return new Set(steps.flatMap(([, ...names]) => names.map((name) => path.dirname(name))));
 }
 
+/** Throws before a commit if its steps would fail or would merge partitions. Readers cannot pass a commit that nobody can finish. */
+export async function checkFeasible(steps: readonly FileStep[]): Promise<void> {
+  const changes = steps.flatMap(([action, name, to]) => {
+    if (action === "move")
+      return [
+        { ...locate(name), action: "remove" },
+        { ...locate(to), action: "add" },
+      ];
+    return action === "remove" || action === "makeDirectory" ? [{ ...locate(name), action }] : [];
+  });
+  for (const [files, own] of Map.groupBy(changes, (change) => change.files)) {
+    const namesOf = (action: string): string[] => own.flatMap((one) => (one.action === action ? [one.path] : []));
+    const [added, removed, directories] = [namesOf("add"), namesOf("remove"), namesOf("makeDirectory")];
+    const missing = await inParallel(directories, async (name) =>
+      (await files.look(name)) === undefined ? [joinPath(name, "part")] : [],
+    );
+    await checkAccess(files, removed, "remove");
+    await checkAccess(files, [...added, ...missing.flat()], "add");
+    await checkSpellings(files, [...directories, ...[...added, ...removed].map((name) => path.dirname(name))]);
+  }
+}
+
 /** Steps between two questions whether another process has finished the commit. */
 const stepsAtOnce = 64;
 
@@ -40,20 +68,27 @@ export async function runSteps(steps: readonly FileStep[], isWanted: () => Promi
       if (action === "prune") for (const step of some) await runStep(step);
       else await inParallel(some, runStep);
     }
+    // The removal of the staging directory must not reach the disk before the moves.
+    if (action === "move") await syncChanged(own);
   }
+  await syncChanged(steps.filter(([action]) => action !== "move"));
+}
+
+async function syncChanged(steps: readonly FileStep[]): Promise<void> {
   await inParallel(
-    [...directoriesOf(steps)].filter((name) => !isRemote(name)),
+    [...new Set(steps.map(([, name, to = name]) => path.dirname(to)))].filter((name) => !isRemote(name)),
     (name) => syncDirectory(name).catch(unlessPruned),
   );
 }
 
 async function runStep([action, name, to]: FileStep): Promise<void> {
   const { files, path: own } = locate(name);
-  if (action === "remove") await files.remove(own);
-  else if (action === "prune") await files.prune?.(own);
+  if (action === "remove" && path.basename(path.dirname(own)) === stagingName) await cleanUp(files.remove(own));
+  else if (action === "remove") await files.remove(own);
+  else if (action === "prune") await cleanUp(files.prune?.(own));
   else if (action === "makeDirectory") await despitePruning(() => files.makeDirectory(own));
   else if (action === "move") await despitePruning(() => ifPresent(name, () => moveFile(name, to)));
-  else await writeWhole(name, "").catch(unlessPruned);
+  else await cleanUp(mark(files, own).catch(unlessPruned));
 }
 
 /** Another process may have removed an empty directory, and a third may have created it again. */
@@ -82,22 +117,9 @@ async function moveFile(from: string, to: string): Promise<void> {
     if (((thrown as Error).cause as NodeJS.ErrnoException | undefined)?.code !== "EXDEV") throw thrown;
   }
   const hidden = entryName(path.dirname(to), `.${randomUUID()}`);
-  await copyAcross(from, hidden);
+  await copyFile(from, hidden);
+  await target.files.sync?.([locate(hidden).path]);
   await moveFile(hidden, to);
+  await syncDirectory(path.dirname(to));
   await removeName(from);
-}
-
-/** Copies a file between any two stores. */
-export async function copyAcross(from: string, to: string, signal?: AbortSignal): Promise<void> {
-  const writer = await openWriter(to, signal);
-  try {
-    for await (const chunk of chunksOfWhole(from)) {
-      throwIfAborted(signal);
-      await writer.append(Buffer.from(chunk));
-    }
-    await writer.close();
-  } finally {
-    await (writer.abort?.() ?? writer.close());
-  }
-  await syncFile(to);
 }

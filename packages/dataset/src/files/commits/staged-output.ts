@@ -2,17 +2,14 @@ import path from "node:path";
 import { randomUUID } from "node:crypto";
 import { inParallel } from "@tutti/stdx";
 import { hasFlag } from "../../base/dataset-error.ts";
-import { successName } from "../commit-by-rename.ts";
 import { entryName, locate } from "../location.ts";
 import type { OutputCommitter, PendingOutput } from "../output-committer.ts";
-import { placesOf, uniqueName } from "../part-names.ts";
+import { uniqueName } from "../part-names.ts";
 import { isHidden } from "../paths/select-files.ts";
-import { syncFile } from "../sync-files.ts";
-import { entriesOf, relativeName, removeName, treeOf } from "./directory-tree.ts";
-import { despitePruning, removalOf, runSteps, type FileStep } from "./file-steps.ts";
+import { stagedPlaces, successName, syncFiles } from "../publish/publish-steps.ts";
+import { entriesOf, removeName, treeOf } from "./directory-tree.ts";
+import { despitePruning, removalOf, runSteps, stagingName, type FileStep } from "./file-steps.ts";
 
-/** The hidden directory of an output in which writes stage their files. */
-export const stagingName = ".tutti-staging";
 /** Staged files of this age belong to a process that has ended. */
 const stagedMsMax = 7 * 24 * 3_600_000;
 
@@ -39,11 +36,17 @@ export function commitStaged(output: string, commit: (staged: StagedOutput) => P
   const pending: PendingOutput = {
     directory,
     async commit(parts) {
-      const inside = (await treeOf(staging)).files.map((name) => relativeName(name, staging));
-      const places = parts
-        .flatMap((part) => placesOf(part, inside))
-        .map(({ from, to }) => ({ from: entryName(staging, from), name: uniqueName(path.posix.basename(to), id), to }));
-      await inParallel(places, ({ from }) => syncFile(from));
+      const staged = await stagedPlaces(files, directory, parts);
+      await syncFiles(
+        files,
+        directory,
+        staged.map(({ from }) => from),
+      );
+      const places = staged.map(({ from, to }) => ({
+        from: entryName(staging, from),
+        name: uniqueName(path.posix.basename(to), id),
+        to,
+      }));
       const partitions = Map.groupBy(places, ({ to }) => to.slice(0, Math.max(0, to.lastIndexOf("/"))));
       await commit({ id, partitions, lastSteps: [...removal, ["mark", entryName(output, successName)]] }).catch(
         (thrown: unknown) => {

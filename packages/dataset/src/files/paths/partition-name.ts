@@ -1,4 +1,5 @@
 import { isUtf8 } from "node:buffer";
+import path from "node:path";
 
 /** The name of Hive and Spark for the directory of rows whose value is NULL. */
 export const nullPartitionName = "__HIVE_DEFAULT_PARTITION__";
@@ -15,6 +16,13 @@ export function parsePartitionName(directory: string): PartitionValue | undefine
   if (at < 1) return undefined;
   const value = directory.slice(at + 1);
   return { name: decode(directory.slice(0, at)), value: value === nullPartitionName ? null : decode(value) };
+}
+
+/** Returns a directory and its parents, as long as they are partitions. */
+export function partitionsUpFrom(directory: string): readonly string[] {
+  return parsePartitionName(path.basename(directory)) === undefined
+    ? []
+    : [directory, ...partitionsUpFrom(path.dirname(directory))];
 }
 
 /** Returns the name that Hive and Spark give to the directory of a partition. */

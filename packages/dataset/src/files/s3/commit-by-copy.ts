@@ -3,12 +3,13 @@ import { createBackoff } from "@tutti/stdx";
 import { throwIfAborted } from "../../base/aborted.ts";
 import type { QueryScope } from "../../base/query-scope.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
-import { successName } from "../commit-by-rename.ts";
 import { lookAtOutput } from "../look-at-output.ts";
 import type { OutputCommitter, OutputPart } from "../output-committer.ts";
 import { placesOf, uniqueName } from "../part-names.ts";
 import { ancestorsOf } from "../paths/listing.ts";
 import { existingSpelling } from "../paths/partition-name.ts";
+import { cleanUp } from "../publish/clean-up.ts";
+import { checkAccess, mark, successName } from "../publish/publish-steps.ts";
 import type { SaveMode } from "../save-mode.ts";
 import { writeMarkerPrefix } from "../write-markers.ts";
 import {
@@ -46,7 +47,7 @@ export function commitByCopy(files: ObjectStore): OutputCommitter {
       if (found?.isStale === true) await (await claimSettled(files, output))?.release();
       else if (found !== undefined && mode === "errorIfExists") throw isPublished(output, found.staleAt);
       const mustBeNew = mode === "ignore" || mode === "errorIfExists";
-      if (mustBeNew && (await exists(files.withSignal(signal), output))) {
+      if (mustBeNew && (found?.isStale === false || (await exists(files.withSignal(signal), output)))) {
         if (mode === "ignore") return undefined;
         throw outputExists(output);
       }
@@ -62,7 +63,9 @@ export function commitByCopy(files: ObjectStore): OutputCommitter {
 
 async function exists(files: ObjectStore, output: string): Promise<boolean> {
   const kind = (await lookAtOutput(files, output))?.kind;
-  return kind === "directory" ? (await files.listDeep(output)).some((name) => !isPending(name)) : kind !== undefined;
+  return kind === "directory"
+    ? (await files.listDeep(output)).some((name) => !isPending(name) && !isClaim(name))
+    : kind !== undefined;
 }
 
 /** Creates the pending directory beside the output, where no reader sees it. If a policy denies that, creates it inside. */
@@ -118,7 +121,7 @@ async function commit(files: ObjectStore, options: Commit): Promise<void> {
     if (isSettled) withdraw?.();
     throw thrown;
   }
-  await claim.release();
+  await cleanUp(claim.release());
 }
 
 interface Publication extends Commit {
@@ -137,6 +140,12 @@ async function publish(
   // A reader would take an object with the name of the output for the output.
   const isFile = (await lookAtOutput(files, output))?.kind === "file";
   if (isFile && !isReplaced) throw outputExists(output);
+  if (isReplaced)
+    await checkAccess(
+      files,
+      (isFile ? [successName, ...old] : old).map((name) => `${output}/${name}`),
+      "remove",
+    );
   const inside = await files.listDeep(directory);
   const id = randomUUID();
   const rename = (name: string): string => (old.length > 0 ? uniqueName(name, id) : name);
@@ -153,10 +162,10 @@ async function publish(
     isWhole,
     lacksSuccess: isWhole && isReplaced,
   });
-  if (!isWhole) await files.removeAll(markers.map((name) => `${output}/${name}`));
-  for (const name of own) await (await files.openWrite(`${output}/${name}`)).close();
+  if (!isWhole) await cleanUp(files.removeAll(markers.map((name) => `${output}/${name}`)));
+  for (const name of own) await mark(files, `${output}/${name}`);
   // Other programs wait for it.
-  if (isReplaced) await files.removeAll([`${output}/${successName}`]);
+  if (isReplaced) await cleanUp(files.removeAll([`${output}/${successName}`]));
   await files.copyAll(
     places.map(({ from, to }) => ({ from: `${directory}/${from}`, to: `${output}/${to}` })),
     claim,
@@ -198,11 +207,7 @@ async function settle(files: ObjectStore, output: string, claim: OutputClaim): P
   const { surplus, lacksSuccess } = claim.state;
   claim.check();
   await files.removeAll(surplus.map((name) => `${output}/${name}`));
-  if (lacksSuccess) await markSuccess(files, output);
-}
-
-async function markSuccess(files: ObjectStore, output: string): Promise<void> {
-  await (await files.openWrite(`${output}/${successName}`)).close();
+  if (lacksSuccess) await mark(files, `${output}/${successName}`);
 }
 
 /** Returns the names of the files of an output, without the marks of writers. */

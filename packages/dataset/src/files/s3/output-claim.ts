@@ -19,6 +19,8 @@ export interface OutputState {
   readonly isWhole: boolean;
   /** True if the output should have `_SUCCESS`, and may be without it. */
   readonly lacksSuccess: boolean;
+  /** True if the owner has ended, but may not delete the claim. The next writer takes it over at once. */
+  readonly isReleased?: boolean;
 }
 
 const unchanged: OutputState = { surplus: [], isWhole: true, lacksSuccess: false };
@@ -69,10 +71,11 @@ export async function findClaim(output: string, signal?: AbortSignal): Promise<F
   const { date = "", "last-modified": renewed = "", etag = "" } = answer.headers;
   // Both times are of the clock of the store.
   const ageMs = Date.parse(date) - Date.parse(renewed);
+  const state = parseState(answer.body.toString());
   return {
-    state: parseState(answer.body.toString()),
+    state,
     tag: etag,
-    isStale: ageMs > staleMs,
+    isStale: ageMs > staleMs || state?.isReleased === true,
     staleAt: new Date(Date.now() + Math.max(0, staleMs - (ageMs || 0))),
   };
 }
@@ -83,8 +86,9 @@ export async function claimOutput(output: string): Promise<OutputClaim | undefin
   if (created !== undefined) return holdClaim(output, unchanged, created);
   const found = await findClaim(output);
   if (found?.isStale !== true || found.state === undefined) return undefined;
-  const taken = await writeIf(claimOf(output), textOf(found.state), found.tag);
-  return taken === undefined ? undefined : holdClaim(output, found.state, taken);
+  const state = found.state.isReleased === true ? unchanged : found.state;
+  const taken = await writeIf(claimOf(output), textOf(state), found.tag);
+  return taken === undefined ? undefined : holdClaim(output, state, taken);
 }
 
 function holdClaim(output: string, first: OutputState, firstTag: string): OutputClaim {
@@ -130,7 +134,8 @@ function holdClaim(output: string, first: OutputState, firstTag: string): Output
       await last;
       check();
       const answer = await callS3(name, { method: "DELETE" });
-      if (answer.status >= 300 && answer.status !== 404) throw s3Failure(name, answer, true);
+      if (answer.status === 403) await write({ ...unchanged, isReleased: true });
+      else if (answer.status >= 300 && answer.status !== 404) throw s3Failure(name, answer, true);
     },
   };
 }
@@ -142,8 +147,10 @@ function textOf(state: OutputState): string {
 
 function parseState(text: string): OutputState | undefined {
   try {
-    const { surplus, isWhole, lacksSuccess = false } = JSON.parse(text) as Partial<OutputState>;
-    return Array.isArray(surplus) && typeof isWhole === "boolean" ? { surplus, isWhole, lacksSuccess } : undefined;
+    const { surplus, isWhole, lacksSuccess = false, isReleased = false } = JSON.parse(text) as Partial<OutputState>;
+    return Array.isArray(surplus) && typeof isWhole === "boolean"
+      ? { surplus, isWhole, lacksSuccess, isReleased }
+      : undefined;
   } catch {
     return undefined;
   }

@@ -33,6 +33,8 @@ interface Store {
   readonly regions: Map<string, string>;
   /** Buckets that were read without a signature, because no credentials were found. The search can take seconds. */
   readonly publicBuckets: Set<string>;
+  /** For each tested bucket: true if it honors the conditions of writes. */
+  readonly conditions: Map<string, boolean>;
 }
 
 /** The last store of each profile. "" stands for no profile. */
@@ -114,13 +116,13 @@ async function openRetrying(name: string, request: S3Request, isSigned: boolean)
       found = await storeOf(profile).settings;
       continue;
     }
-    const isFinal = answer.status === 400 && code !== "RequestTimeout";
+    const isFinal = answer.status === 501 || (answer.status === 400 && code !== "RequestTimeout");
     const retries = answer.status === 503 || answer.status === 429 ? throttle : backoff;
     if (isFinal || !(await retries.wait())) return { ...answer, body: Readable.from([reason]) };
   }
 }
 
-function storeOf(profile: string | undefined): Store {
+export function storeOf(profile: string | undefined): Store {
   const environment = JSON.stringify(
     Object.entries(process.env).filter(([name]) => /^(AWS_|(HTTPS|NO)_PROXY$)/i.test(name)),
   );
@@ -132,6 +134,7 @@ function storeOf(profile: string | undefined): Store {
     environment,
     regions: new Map(),
     publicBuckets: new Set(),
+    conditions: new Map(),
   };
   stores.set(id, store);
   store.settings.catch(() => {

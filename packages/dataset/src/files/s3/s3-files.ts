@@ -1,3 +1,4 @@
+import { randomUUID } from "node:crypto";
 import path from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { inParallel, warnOnce } from "@tutti/stdx";
@@ -7,6 +8,7 @@ import { tagOf } from "../file-version.ts";
 import type { HttpAnswer } from "../http/http-client.ts";
 import { createHttpReader } from "../http/http-reader.ts";
 import { matchByListing } from "../match-by-listing.ts";
+import { uniqueName } from "../part-names.ts";
 import { childOf } from "../paths/listing.ts";
 import { parsePartitionName } from "../paths/partition-name.ts";
 import { textIn } from "../text-in.ts";
@@ -86,6 +88,9 @@ function createS3Files(signal: Signal): ObjectStore {
         }),
       ),
     openWrite: async (name) => createS3Writer(name, signal),
+    hasAtomicWrites: true,
+    checkAccess: (name, action) =>
+      action === "add" ? checkWritable(path.posix.dirname(name), signal) : checkRemovable(name, signal),
     async create(name, content) {
       return (await writeIf(name, content)) !== undefined;
     },
@@ -105,7 +110,9 @@ function createS3Files(signal: Signal): ObjectStore {
     prune: (directory) => files.removeAll([`${directory}/`]),
     async removeAll(names) {
       await inParallel(names, async (name) => {
-        await ask(name, { method: "DELETE", signal });
+        const response = await callS3(name, { method: "DELETE", signal });
+        // Some stores report a missing object.
+        if (response.status >= 300 && response.status !== 404) throw s3Failure(name, response, true);
       });
     },
     async listDeep(directory) {
@@ -116,6 +123,24 @@ function createS3Files(signal: Signal): ObjectStore {
     },
   };
   return files;
+}
+
+/** Writes the object that marks a directory. A missing directory stays missing. */
+async function checkWritable(directory: string, signal: Signal): Promise<void> {
+  const exists = await hasEntries(directory, signal);
+  await ask(`${directory}/`, { method: "PUT", body: "", signal });
+  if (!exists) await callS3(`${directory}/`, { method: "DELETE" });
+}
+
+/** Deletes a similar name that does not exist. The store applies its policy to that request, too. */
+async function checkRemovable(name: string, signal: Signal): Promise<void> {
+  const response = await callS3(uniqueName(name, randomUUID()), { method: "DELETE", signal });
+  if (response.status < 300 || response.status === 404) return;
+  const { plainMessage } = s3Failure(name, response, true);
+  throw new DatasetError(
+    "write-failed",
+    `${plainMessage}; this write must delete objects, which requires s3:DeleteObject`,
+  );
 }
 
 async function listBelow(directory: string, signal: Signal): Promise<ReadonlyMap<string, readonly FileEntry[]>> {

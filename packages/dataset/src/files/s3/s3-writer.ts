@@ -1,9 +1,13 @@
 import type { FileWriter } from "../file-access.ts";
 import { startMultipart, writeS3, type MultipartUpload } from "./multipart-upload.ts";
 
-/** Smaller objects are sent in one request. Each thousand parts doubles it, because an object has at most 10,000. */
+/** Smaller objects are sent in one request. */
 const partBytesMin = 8 * 1024 * 1024;
-const doublingParts = 1000;
+
+/** R2 requires equal parts, but an object has at most 10,000. So parts grow only after 39 GiB, which allows objects of 1.9 TiB. */
+function partBytesAt(index: number): number {
+  return index < 5000 ? partBytesMin : partBytesMin * 2 ** (Math.floor(index / 1000) - 2);
+}
 
 /** Writes an object, in parts if it is large. It appears when the writer is closed. */
 export function createS3Writer(name: string, signal: AbortSignal | undefined): FileWriter {
@@ -14,9 +18,10 @@ export function createS3Writer(name: string, signal: AbortSignal | undefined): F
   let closing: Promise<void> | undefined;
 
   const takePending = (): Buffer => {
-    const body = Buffer.concat(pending);
-    pending = [];
-    pendingBytes = 0;
+    const all = pending.length === 1 ? (pending[0] as Buffer) : Buffer.concat(pending);
+    const body = all.subarray(0, partBytesAt(partCount));
+    pending = [all.subarray(body.length)];
+    pendingBytes -= body.length;
     return body;
   };
   const sendPart = async (): Promise<void> => {
@@ -37,7 +42,7 @@ export function createS3Writer(name: string, signal: AbortSignal | undefined): F
       const bytes = Buffer.from(content as Uint8Array);
       pending.push(bytes);
       pendingBytes += bytes.length;
-      if (pendingBytes >= partBytesMin * 2 ** Math.floor(partCount / doublingParts)) await sendPart();
+      while (pendingBytes >= partBytesAt(partCount)) await sendPart();
     },
     close: () => (closing ??= finish()),
     async abort() {

@@ -1,0 +1,120 @@
+import { randomUUID } from "node:crypto";
+import path from "node:path";
+import { inParallel } from "@tutti/stdx";
+import type { QueryScope } from "../../base/query-scope.ts";
+import type { FileAccess } from "../file-access.ts";
+import { localFiles } from "../local-files.ts";
+import { uniqueName } from "../part-names.ts";
+import { joinPath } from "../paths/join-path.ts";
+import { childOf } from "../paths/listing.ts";
+import { existingSpelling } from "../paths/partition-name.ts";
+import { appendIdOf, appendMarkerPrefix } from "../write-markers.ts";
+import { cleanUp } from "./clean-up.ts";
+import { directoriesTo, filesBelow, mark, moveFiles, successName, type FilePlace } from "./publish-steps.ts";
+
+/** An append that has been moving its files for this time counts as killed. If it is only slow, it fails. */
+const movingMsMax = 3_600_000;
+
+interface Append {
+  readonly staging: string;
+  readonly output: string;
+  readonly places: readonly FilePlace[];
+}
+
+/**
+ * Adds staged files to an output. Their names have the id of the append, and readers skip them while a marker with that id exists.
+ * Moving the marker away is the commit. This needs no lock and no hard link, and readers need no right to write.
+ */
+export async function appendFiles(files: FileAccess, append: Append, { changes }: QueryScope): Promise<void> {
+  const [{ staging, output }, id] = [append, randomUUID()];
+  await files.makeDirectory(output);
+  const { places, created } = await placesIn(files, append, id);
+  const names = places.map(({ to }) => to);
+  const directories = directoriesTo(output, names);
+  // The rename of a single file is atomic by itself.
+  const marker = places.length > 1 ? joinPath(output, appendMarkerPrefix + id) : undefined;
+  await files.sync?.(places.map(({ from }) => joinPath(staging, from)));
+  const withdraw = changes.begin();
+  // A remote store may have renamed although it has not responded.
+  let mayBeCommitted = marker === undefined && files !== localFiles;
+  try {
+    if (marker !== undefined) await mark(files, marker).then(() => files.sync?.([output]));
+    await moveFiles(files, { from: staging, to: output }, places);
+    if (marker !== undefined) {
+      await files.sync?.(directories);
+      mayBeCommitted = files !== localFiles;
+      await files.rename(marker, joinPath(staging, path.basename(marker)));
+    }
+  } catch (thrown) {
+    if (!mayBeCommitted) await cleanUp(discard(files, { output, marker, names }).then(withdraw));
+    for (const directory of created.toReversed()) await files.prune?.(directory);
+    throw thrown;
+  }
+  await cleanUp(mark(files, joinPath(output, successName)));
+  await files.sync?.(marker === undefined ? directories : [output]);
+  await cleanUp(discardKilled(files, output));
+}
+
+/** Gives the files unique names in the existing directories of their partitions. `created` are the missing directories. */
+async function placesIn(
+  files: FileAccess,
+  { output, places }: Append,
+  id: string,
+): Promise<{ readonly places: readonly FilePlace[]; readonly created: readonly string[] }> {
+  const present = new Set([""]);
+  const depth = places.reduce((most, { to }) => Math.max(most, to.split("/").length - 1), 0);
+  let spellingOf = existingSpelling([]);
+  for (let level = 0; level < depth; level += 1) {
+    const parents = new Set(places.map(({ to }) => spellingOf(to.split("/", level).join("/"))));
+    await inParallel(
+      [...parents].filter((parent) => present.has(parent)),
+      async (parent) => {
+        for (const { name, kind } of await files.list(joinPath(output, parent)))
+          if (kind !== "file") present.add(childOf(parent, name));
+      },
+    );
+    spellingOf = existingSpelling(present);
+  }
+  const own = places.map(({ from, to }) => ({ from, to: uniqueName(spellingOf(to), id) }));
+  const old = new Set(Array.from(present, (name) => joinPath(output, name)));
+  return {
+    places: own,
+    created: directoriesTo(
+      output,
+      own.map(({ to }) => to),
+    ).filter((name) => !old.has(name)),
+  };
+}
+
+/** Removes the files of an append that is not committed, and then its marker. */
+async function discard(
+  files: FileAccess,
+  {
+    output,
+    names,
+    marker,
+  }: { readonly output: string; readonly names: readonly string[]; readonly marker: string | undefined },
+): Promise<void> {
+  if (marker === undefined) return;
+  const removed = await inParallel(names, async (name) => {
+    if ((await files.look(joinPath(output, name))) === undefined) return [];
+    await files.remove(joinPath(output, name));
+    return [name];
+  });
+  await files.sync?.(directoriesTo(output, removed.flat()));
+  await files.remove(marker);
+}
+
+async function discardKilled(files: FileAccess, output: string): Promise<void> {
+  for (const { name } of await files.list(output)) {
+    if (!name.startsWith(appendMarkerPrefix)) continue;
+    const status = await files.look(joinPath(output, name));
+    if (status === undefined || Date.now() - status.modifiedMs < movingMsMax) continue;
+    const id = path.parse(name.slice(appendMarkerPrefix.length)).name;
+    const marker = joinPath(output, `${appendMarkerPrefix}${id}.failed`);
+    // Fencing: either this rename succeeds, or the one with which the owner commits.
+    if (name !== path.basename(marker)) await files.rename(joinPath(output, name), marker);
+    const names = (await filesBelow(files, output, { followsLinks: true })).filter((file) => appendIdOf(file) === id);
+    await discard(files, { output, marker, names });
+  }
+}
