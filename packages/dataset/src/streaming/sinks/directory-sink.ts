@@ -3,7 +3,8 @@ import path from "node:path";
 import { throwIfAborted } from "../../base/aborted.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { entryName, isRemote, locate } from "../../files/location.ts";
-import { syncDirectory, syncTree } from "../../files/sync-files.ts";
+import { cleanUp } from "../../files/publish/clean-up.ts";
+import { syncDirectory } from "../../files/sync-files.ts";
 import type { Shape } from "../../frame/columns/column-types.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
 import type { FrameWriter, WriteOptions } from "../../frame/io/frame-writer.ts";
@@ -91,12 +92,11 @@ export function directorySink(target: DirectoryTarget, schema?: Schema): StreamS
     const staging = path.join(root, `${stagingPrefix}-${randomUUID()}`);
     try {
       await writerOf(rows)[format](path.join(staging, "rows"), { ...(signal && { signal }), ...options });
-      await syncTree(path.join(staging, "rows"));
       throwIfAborted(signal);
       await files.rename(path.join(staging, "rows"), path.join(root, name));
       await syncDirectory(root);
     } finally {
-      await files.remove(staging);
+      await cleanUp(files.remove(staging));
     }
   };
   return {

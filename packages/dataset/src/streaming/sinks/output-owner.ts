@@ -1,6 +1,7 @@
 import { DatasetError } from "../../base/dataset-error.ts";
 import { entryName, locate } from "../../files/location.ts";
 import { joinPath } from "../../files/paths/join-path.ts";
+import { cleanUp } from "../../files/publish/clean-up.ts";
 import { readWhole } from "../../files/read-file.ts";
 import { syncDirectory } from "../../files/sync-files.ts";
 import type { Schema } from "../../plan/data-type.ts";
@@ -57,7 +58,7 @@ export async function ownOutput(
   if (!isOwn) await files.remove(joinPath(root, ownerName));
   for (const name of names.filter((one) => one.startsWith(stagingPrefix))) {
     const ageMs = Date.now() - ((await files.look(joinPath(root, name)))?.modifiedMs ?? 0);
-    if (isReplayable || ageMs > stagingMsMax) await files.remove(joinPath(root, name));
+    if (isReplayable || ageMs > stagingMsMax) await cleanUp(files.remove(joinPath(root, name)));
   }
 
   let isClaimed = stored === id;

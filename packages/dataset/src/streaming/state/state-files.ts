@@ -1,5 +1,4 @@
 import { entryName, locate } from "../../files/location.ts";
-import { syncTree } from "../../files/sync-files.ts";
 import { castTo } from "../../plan/analyze/resolve-call.ts";
 import { columnAt } from "../../plan/analyze/scope.ts";
 import type { Schema } from "../../plan/data-type.ts";
@@ -99,7 +98,6 @@ export class StateFiles {
     const schema = rows.schema.map(({ type }, index) => ({ name: `c${index}`, type, nullable: true }));
     const directory = directoryIn(checkpoint, segment.directory);
     const { rowCount } = await plans.frame(firstColumns(rows, schema)).write.mode("overwrite").parquet(directory);
-    await syncTree(directory, checkpoint);
     return { ...segment, rowCount };
   }
 
