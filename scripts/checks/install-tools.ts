@@ -7,6 +7,7 @@ import { spawnSync } from "node:child_process";
 const tools = {
   "c++": { probe: ["c++", "--version"], debian: "build-essential" },
   chromium: { probe: ["chromium", "--version"], debian: "chromium" },
+  cc: { probe: ["cc", "--version"], debian: "build-essential" },
   cmake: { probe: ["cmake", "--version"], debian: "cmake" },
   go: { probe: ["go", "version"], debian: "golang-go" },
   ip: { probe: ["ip", "-V"], debian: "iproute2" },

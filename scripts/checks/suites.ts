@@ -452,6 +452,15 @@ export const suites: readonly Suite[] = [
   },
   {
     kind: "stress",
+    name: "publishing",
+    about: "runs each writer of files on each kind of file system and bucket, and traces its syncs",
+    program: "packages/connectors/test/publishing/main.ts",
+    tools: ["cc", "strace"],
+    sample: "--sample",
+    nightly: "",
+  },
+  {
+    kind: "stress",
     name: "kafka-failover",
     about: "kills leaders of topics while librdkafka and the Java client commit transactions",
     program: "packages/topics/test/failover/main-clients.ts",

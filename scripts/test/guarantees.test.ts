@@ -13,6 +13,12 @@ const dataset = testsOf("dataset");
 const conformance = (name: string): Evidence => ["consensus/test/conformance/conformance.ts", name, "zab.test.ts"];
 const contract = (cases: string, name: string): Evidence => [`topics/test/contract/${cases}-cases.ts`, name, "kafka"];
 const directoryLock = (name: string): Evidence => consensus("node/directory-lock.long", name);
+const publishing = (file: string, name: string): Evidence => [
+  `connectors/test/publishing/${file}.ts`,
+  name,
+  "publishing",
+];
+const damagedCheckpoint = (name: string): Evidence => testsOf("connectors")("delta/damaged-checkpoint.long", name);
 const pipeline = (name: string): Evidence => coord("pipeline/pipeline", name);
 const optionRule = (name: string): Evidence => ["stdx/test/check-options.test.ts", name];
 const datasetOption = (name: string): Evidence => dataset("options.long", name);
@@ -177,6 +183,14 @@ const evidence: Readonly<Record<string, readonly [Evidence, ...Evidence[]]>> = {
     runtime("calls/calls.contract.long", "and close does not wait"),
   ],
   "A process that ends during queries": [dataset("duckdb/connection/endings.long", "ends the process with its status")],
+
+  // Files after a power cut
+  "A write to a local disk": [publishing("main", "files and directories are synced before a write resolves")],
+  "New files reach the disk": [publishing("main", "new files are synced before their commit")],
+  "Tutti's readers see all rows": [dataset("files/publish/append-files.long", "an append that is killed")],
+  "If a checkpoint of a Delta table": [damagedCheckpoint("an earlier checkpoint replaces a damaged one")],
+  "If one of those commits": [damagedCheckpoint("only if they are complete")],
+  "On a [file system]": [publishing("run-contract", "Each write keeps all rows")],
 
   // Streams
   "With a checkpoint and a source": [killedStream],

@@ -2,8 +2,21 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { DuckDBInstance, type DuckDBConnection } from "@duckdb/node-api";
-import type { Benchmark } from "@tutti/testkit";
-import { col, count, createContext, max, struct, sum, t, type DataFrame, type Row, type Shape } from "../src/index.ts";
+import type { Benchmark, BenchmarkCase } from "@tutti/testkit";
+import {
+  col,
+  count,
+  createContext,
+  expr,
+  max,
+  struct,
+  sum,
+  t,
+  type Context,
+  type DataFrame,
+  type Row,
+  type Shape,
+} from "../src/index.ts";
 
 const rowCount = 5_000_000;
 
@@ -45,7 +58,36 @@ async function readAll<S extends Shape>(frame: DataFrame<S>): Promise<unknown> {
   return groups.map((group) => (group as Row)["note"]);
 }
 
-/** `npm run bench -- files`: what the checks of values cost beside the engine's own readers. */
+/** Replaces an output. The engine by itself neither syncs nor commits. */
+function syncCase(
+  {
+    context,
+    engine,
+    parquet,
+  }: { readonly context: Context; readonly engine: DuckDBConnection; readonly parquet: string },
+  partitionCount: number,
+): BenchmarkCase {
+  const [output, part] = [`${parquet}-${partitionCount}`, `CAST(floor(id / ${rowCount / partitionCount}) AS INT)`];
+  const isOne = partitionCount === 1;
+  return {
+    name: isOne ? "a synced write of one large file" : "a synced write of 1,000 partitions",
+    unit: "rows",
+    unitCount: rowCount,
+    reference: "engine's own writer, without syncs",
+    async runOurs() {
+      const writer = context.read.parquet(parquet).withColumn("part", expr(part)).write.mode("overwrite");
+      return (await (isOne ? writer : writer.partitionBy("part")).parquet(output)).rowCount;
+    },
+    async runReference() {
+      await rm(`${output}-engine`, { recursive: true, force: true });
+      const options = isOne ? "FORMAT parquet" : "FORMAT parquet, PARTITION_BY (part)";
+      return (await engine.run(`COPY (SELECT *, ${part} AS part FROM '${parquet}') TO '${output}-engine' (${options})`))
+        .rowsChanged;
+    },
+  };
+}
+
+/** `npm run bench -- files`: the cost of checking values and of syncing, beside the engine's own readers and writers. */
 export const benchmark: Benchmark = {
   name: "files",
   async open() {
@@ -93,6 +135,7 @@ export const benchmark: Benchmark = {
           runOurs: () => context.read.csv(csv).count(),
           runReference: async () => Number((await rowsOf(`SELECT count(*) FROM '${csv}'`))[0]?.[0]),
         },
+        ...[1, 1000].map((partitionCount) => syncCase({ context, engine, parquet }, partitionCount)),
       ],
       async close() {
         await context.close();

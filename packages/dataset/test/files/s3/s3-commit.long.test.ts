@@ -1,4 +1,6 @@
-import { expect, test } from "vitest";
+import { collectWarnings } from "@tutti/testkit";
+import { expect, onTestFinished, test } from "vitest";
+import { openWriter } from "../../../src/files/read-file.ts";
 import { createContext } from "../../../src/index.ts";
 import { storage } from "../../../src/tables/index.ts";
 import { openWithFolder } from "../../open-with-folder.ts";
@@ -98,6 +100,8 @@ test("an output has its old or its new rows wherever the process that replaces i
 });
 
 test("a claim that meets another request is repeated, but not forever", async () => {
+  // The first creation in a bucket is sent twice.
+  await storage.create("s3://lake/first", "");
   let conflicts = 0;
   store.fail = ({ headers, key }) => {
     if (headers["if-none-match"] === undefined || key !== claim) return undefined;
@@ -164,4 +168,34 @@ test.for([
   });
   store.confuse = () => undefined;
   expect(await own.sparkSql`select * from t`.count()).toBe(Number(maybeApplied));
+});
+
+test("a store that ignores conditions causes a warning, and a single writer replaces no file there", async () => {
+  store.ignoresConditions = true;
+  onTestFinished(() => void (store.ignoresConditions = false));
+  store.put("lenient/old", "old");
+  const results: boolean[] = [];
+  const warnings = await collectWarnings(async () => {
+    for (const name of ["old", "new", "new"]) results.push(await storage.create(`s3://lenient/${name}`, "new"));
+  });
+  expect([results, warnings]).toEqual([[false, true, false], [expect.stringContaining("ignores conditional writes")]]);
+});
+
+test("an INSERT into a partition that the policy protects fails and changes nothing", async () => {
+  await using own = createContext({ settings: { "spark.sql.warehouse.dir": "s3://lake/house" } });
+  await own.runSqlScript(
+    "create table t (id int, day int) using parquet partitioned by (day); insert into t values (1, 1)",
+  );
+  const before = names();
+  store.fail = ({ method, key }) => (method === "PUT" && key.includes("/t/day=1/") ? 403 : undefined);
+  await expect(own.runSqlScript("insert into t values (2, 1), (3, 2)")).rejects.toMatchObject({ maybeApplied: false });
+  expect(names()).toEqual(before);
+});
+
+test("the parts of an upload are equal, whatever the sizes of the appended pieces", async () => {
+  const pieces = [9, 17, 3].map((size) => Buffer.alloc(size * 1e6, size));
+  const writer = await openWriter("s3://lake/large");
+  for (const piece of pieces) await writer.append(piece);
+  await writer.close();
+  expect(store.objects.get("lake/large")?.body.equals(Buffer.concat(pieces))).toBe(true);
 });

@@ -33,6 +33,8 @@ export interface ObjectServer {
   page: (query: URLSearchParams) => string | undefined;
   /** The number of requests, and the bytes in the bodies of the responses to reads and listings. Tests may reset them. */
   traffic: { requestCount: number; bytes: number };
+  /** True if writes succeed whatever their conditions are, as in Google Cloud Storage. */
+  ignoresConditions: boolean;
   /** Stores an object as another program would. */
   put(key: string, content: string | Uint8Array): void;
   /** Makes all present objects older. */
@@ -48,6 +50,7 @@ export async function serveObjects(): Promise<ObjectServer> {
     objects,
     uploads: new Map(),
     traffic: { requestCount: 0, bytes: 0 },
+    ignoresConditions: false,
     fail: () => undefined,
     confuse: () => undefined,
     page: () => undefined,
@@ -77,6 +80,8 @@ export async function serveObjects(): Promise<ObjectServer> {
     if (status !== undefined) return void response.writeHead(status[0]).end(`<Error><Code>${status[1]}</Code></Error>`);
     if (query.has("uploads") || query.has("uploadId")) {
       const parts = store.uploads.get(key) ?? [];
+      if (method === "POST" && !hasEqualSizes(parts))
+        return void response.writeHead(400).end("<Error><Code>InvalidPart</Code></Error>");
       if (method === "PUT")
         parts[Number(query.get("partNumber")) - 1] = copiedPart(objects, headers) ?? Buffer.concat(chunks);
       if (method === "PUT" || query.has("uploads")) store.uploads.set(key, parts);
@@ -89,7 +94,7 @@ export async function serveObjects(): Promise<ObjectServer> {
       const wanted = headers["if-match"];
       const isRefused =
         headers["if-none-match"] === "*" ? found !== undefined : wanted !== undefined && wanted !== found?.tag;
-      if (isRefused) return void response.writeHead(412).end();
+      if (isRefused && !store.ignoresConditions) return void response.writeHead(412).end();
       const source = headers["x-amz-copy-source"];
       const copied = source === undefined ? undefined : objects.get(decodeURIComponent(String(source).slice(1)));
       if (source !== undefined && copied === undefined) return void response.writeHead(404).end();
@@ -123,6 +128,12 @@ export async function serveObjects(): Promise<ObjectServer> {
   server.listen(0, "127.0.0.1");
   await once(server, "listening");
   return Object.assign(store, { address: `http://127.0.0.1:${(server.address() as AddressInfo).port}` });
+}
+
+/** The rule of R2: only the last part of an upload may be smaller. */
+function hasEqualSizes(parts: readonly Buffer[]): boolean {
+  const bytes = parts[0]?.length ?? 0;
+  return parts.every(({ length }, index) => (index === parts.length - 1 ? length <= bytes : length === bytes));
 }
 
 function copiedPart(objects: ReadonlyMap<string, StoredObject>, headers: IncomingHttpHeaders): Buffer | undefined {
