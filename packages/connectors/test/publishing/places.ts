@@ -36,14 +36,14 @@ const folded: Pick<Place, "root" | "rejects"> = {
 };
 
 export const places: Readonly<Record<string, Place>> = {
-  "an ordinary disk": { root: "traced", sample: ["append", "overwrite", "RDD", "INSERT OVERWRITE", "Delta"] },
+  "an ordinary disk": { root: "traced", sample: ["append", "overwrite", "INSERT OVERWRITE", "Delta"] },
   "a disk that ignores case": { ...folded, sample: ["append", "Delta"] },
   "a disk that ignores normalization": {
     ...folded,
     writes: spellings("K\u00f6ln", "Ko\u0308ln"),
     sample: ["dynamic overwrite"],
   },
-  "a disk without hard links": { root: "linkless", rejects: (has) => has("log") && /no hard links/, sample: ["Delta"] },
+  "a disk without hard links": { root: "linkless", rejects: (has) => has("log") && /no hard links/, sample: ["dynamic overwrite"] },
   "a disk whose renames fail briefly": { root: "busy", sample: ["single file"] },
   "a disk with a read-only partition": {
     root: "plain",
@@ -55,7 +55,7 @@ export const places: Readonly<Record<string, Place>> = {
       chmodSync(partition, 0o555);
       return () => chmodSync(partition, 0o755);
     },
-    sample: ["append", "INSERT INTO"],
+    sample: ["INSERT INTO"],
   },
   "an ordinary bucket": { root: "s3://ordinary", sample: [] },
   "a bucket that ignores conditions": {

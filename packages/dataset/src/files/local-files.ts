@@ -92,7 +92,11 @@ async function syncEntry(name: string): Promise<void> {
     // Windows syncs only files that are open for writing. Other systems sync a file like a directory.
     if (process.platform !== "win32" || (await stat(name)).isDirectory()) return await syncDirectory(name);
     const file = await open(name, "r+");
-    await file.sync().finally(() => file.close());
+    try {
+      await file.sync();
+    } finally {
+      await file.close();
+    }
   } catch (thrown) {
     if (["EINVAL", "ENOTSUP", "EISDIR", "EPERM"].includes((thrown as NodeJS.ErrnoException).code ?? "")) return;
     throw new DatasetError("write-failed", `${name} cannot be synced to disk: ${String(thrown)}`, { cause: thrown });
