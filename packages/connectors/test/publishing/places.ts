@@ -43,7 +43,11 @@ export const places: Readonly<Record<string, Place>> = {
     writes: spellings("K\u00f6ln", "Ko\u0308ln"),
     sample: ["dynamic overwrite"],
   },
-  "a disk without hard links": { root: "linkless", rejects: (has) => has("log") && /no hard links/, sample: ["dynamic overwrite"] },
+  "a disk without hard links": {
+    root: "linkless",
+    rejects: (has) => has("log") && /no hard links/,
+    sample: ["dynamic overwrite"],
+  },
   "a disk whose renames fail briefly": { root: "busy", sample: ["single file"] },
   "a disk with a read-only partition": {
     root: "plain",

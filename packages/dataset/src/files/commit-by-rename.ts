@@ -105,7 +105,7 @@ async function replace(files: FileAccess, { from, to }: FilePlace, { changes }: 
 }
 
 async function checkRemovable(output: string): Promise<void> {
-  // Of a link, only the link is removed.
+  // The target of a link is not removed.
   if ((await lstat(output).catch(() => undefined))?.isDirectory() !== true) return;
   const names = await filesBelow(localFiles, output).catch((thrown: unknown) => {
     // Another writer is changing the output, and the rename decides between the two.

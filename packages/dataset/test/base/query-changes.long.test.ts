@@ -30,12 +30,13 @@ test("a bad path, an existing output and a failing computation change nothing", 
   await expect(failing.write.to(sinkOf(() => undefined))).rejects.toMatchObject(unchanged);
 });
 
-test("an append that fails after its first partition has maybeApplied", async () => {
+test("an append that fails at its last partition changes nothing", async () => {
   const write = rows.withColumn("p", expr("id")).write.mode("append").partitionBy("p");
   await write.csv(`${directory}/parts`);
   const more = rows.withColumn("p", expr("id + 1")).write.mode("append").partitionBy("p");
   writeFileSync(`${directory}/parts/p=3`, "");
-  await expect(more.csv(`${directory}/parts`)).rejects.toMatchObject(applied);
+  await expect(more.csv(`${directory}/parts`)).rejects.toMatchObject(unchanged);
+  expect(await tutti.read.csv(`${directory}/parts`).count()).toBe(3);
 });
 
 test("each error of a sink that does not announce its changes has maybeApplied", async () => {

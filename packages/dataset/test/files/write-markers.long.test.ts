@@ -6,7 +6,7 @@ import { stubS3 } from "./s3/stub-s3.ts";
 
 const { tutti, directory } = await openWithFolder();
 const store = await stubS3(directory);
-const append = tutti.createDataFrame([{ day: 1, n: 1 }]).write.mode("append");
+const append = tutti.createDataFrame([{ day: "1", n: 1 }]).write.mode("append");
 
 async function idsOf(pattern: string): Promise<readonly string[]> {
   return (await findFiles(pattern, { identifiesWrites: true })).flatMap(({ writeId }) => writeId ?? []);

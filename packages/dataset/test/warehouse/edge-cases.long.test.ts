@@ -1,4 +1,4 @@
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, symlinkSync, unlinkSync, writeFileSync } from "node:fs";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { checkSqlScript } from "../../src/index.ts";
 import { openWarehouse } from "./open-warehouse.ts";
@@ -115,10 +115,10 @@ test("a dynamic overwrite finishes an interrupted commit of last month", async (
       .partitionBy("p")
       .parquet(output, { partitionOverwriteMode: "dynamic" });
   await write(1);
-  // A file in the place of the partition interrupts the commit.
-  writeFileSync(`${output}/p=2`, "");
+  // A broken link in the place of the partition interrupts the commit.
+  symlinkSync("missing", `${output}/p=2`);
   await expect(write(2)).rejects.toThrow(/the commit has succeeded/);
-  rmSync(`${output}/p=2`);
+  unlinkSync(`${output}/p=2`);
   vi.setSystemTime(Date.now() + 30 * 86_400_000);
   onTestFinished(() => void vi.useRealTimers());
   await write(3);
