@@ -1,4 +1,5 @@
 import { warnOnce } from "@tutti/stdx";
+import { ContextWarnings } from "../../base/context-warnings.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { hideSecrets } from "../../base/hide-secrets.ts";
 import { versionKey } from "../../files/file-version.ts";
@@ -72,7 +73,8 @@ export async function findScan(scan: ScanNode, found: readonly FoundFile[], tool
       await format.audit?.(options);
       if (!isTolerant(scan) || format.opened === undefined || scan.options["isSalvaged"] === true) return;
       await reportMalformed(scan, format, { ...options, conditions: conditionsOf(scan, format) });
-      if (scan.options["mode"] === "permissive")
+      // This pass converts every column, which may cost more than the query itself.
+      if (scan.options["mode"] === "permissive" && ContextWarnings.failsOnData)
         await reportNulled(scan, format, { ...options, checks: checksOf(droppingMalformed(scan), format) });
     };
     return {

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { struct, t } from "../../../src/index.ts";
+import { createContext, struct, t } from "../../../src/index.ts";
+import { collectWarnings } from "../../collect-warnings.ts";
 import { openWithFolder } from "../../open-with-folder.ts";
 
 const { tutti } = await openWithFolder({ failOnWarnings: ["TUTTI_GUESSED_DATA", "TUTTI_CHANGED_DATA"] });
@@ -58,4 +59,10 @@ test.each([
 ])("permissive warns of the line %s", async (line, what) => {
   const reader = tutti.read.schema(struct({ v: t.array(t.int).nullable() }));
   await expect(reader.json(Buffer.from(`{"v":[1]}\n${line}\n{}\n`), permissive).collect()).rejects.toThrow(what);
+});
+
+test("without failOnWarnings, permissive does not read the files again to count such values", async () => {
+  await using lenient = createContext();
+  const rows = lenient.read.schema(struct({ v: t.int.nullable() })).csv(Buffer.from("v\nsoon\n"), permissive);
+  expect(await collectWarnings(() => rows.collect())).toEqual({ result: [{ v: null }], warnings: [] });
 });
