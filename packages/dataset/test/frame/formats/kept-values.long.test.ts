@@ -22,6 +22,18 @@ test("Arrow files of polars keep their values with each compression", async () =
     expect(text(await tutti.read.arrow(frame.writeIPC({ compression })).collect()) === text(rows)).toBe(true);
 });
 
+test.each(["lz4", "zstd"] as const)(
+  "an empty buffer may lack its frame of %s, as in files of Java",
+  async (compression) => {
+    const bytes = pl.DataFrame({ v: [1.5] }).writeIPC({ compression });
+    // The batch lists two buffers. The first one is the empty bitmap of NULL, which gets the 8 bytes of a length.
+    const buffers = bytes.indexOf(`02${"00".repeat(27)}`, "hex");
+    expect(buffers).toBeGreaterThan(0);
+    bytes[buffers + 12] = 8;
+    expect(await tutti.read.arrow(bytes).collect()).toEqual([{ v: 1.5 }]);
+  },
+);
+
 test("a big-endian Arrow stream is rejected", async () => {
   // A message of version 5 whose header is a schema with the endianness 1. Each table follows the offsets of its fields.
   const message = "10000000 0a000c00040006000800 0000 0c000000 0400 0100 0c000000 060008000400 0000 08000000 01000000";

@@ -116,6 +116,9 @@ function registerCodecs({ compressionRegistry: registry }: Partial<Arrow>): void
     (bytes: Uint8Array) => decompressLz4(bytes, bufferBytesMax),
     (bytes: Uint8Array) => new Uint8Array(zstdDecompressSync(bytes)),
   ];
-  for (const [id, decode] of decoders.entries())
+  for (const [id, decodeFrame] of decoders.entries()) {
+    // Arrow's Java library writes no frame for an empty buffer.
+    const decode = (bytes: Uint8Array): Uint8Array => (bytes.length === 0 ? new Uint8Array() : decodeFrame(bytes));
     if (registry?.get(id)?.decode === undefined) registry?.set(id, { ...registry.get(id), decode });
+  }
 }
