@@ -43,7 +43,7 @@ export function warnOfStrings(columns: readonly StringColumn[], reading: Reading
       spellingOf(text.trim()) === kind ? "spelled" : "others",
     );
     const sample = { kind, spelled, others };
-    return kind === "number" && isIdentifier(name, sample) ? [] : [{ name: JSON.stringify(name), ...sample }];
+    return isIdentifier(name, sample) ? [] : [{ name: JSON.stringify(name), ...sample }];
   });
   for (const suspect of suspects.slice(0, warningsMax)) {
     const [value, remedy] = causeOf(suspect, reading);
@@ -78,7 +78,12 @@ function isIdentifier(name: string, { spelled, others }: Sample): boolean {
   if (!spelled.every((text) => /^\s*\d+[a-z]?\s*$/.test(text))) return false;
   // A sheet stores codes of one length as text on purpose.
   if (others.length === 0) return spelled.every((text) => /^\d{4,}$/.test(text) && text.length === spelled[0]?.length);
-  return 2 * others.filter((text) => /^(?=.*\d)[+\w][\w ./-]*$/.test(text.trim())).length >= others.length;
+  return 2 * others.filter((text) => isCode(text.trim())).length >= others.length;
+}
+
+/** True for `C536379` and `SW1A 1AA`, but not for a remark such as `ca. 30`, or for a date. */
+function isCode(text: string): boolean {
+  return /^(?=.*\d)(?:[+\w][\w./-]*|[+A-Z\d][A-Z\d ./-]*)$/.test(text) && spellingOf(text) !== "date";
 }
 
 function isTyped(texts: readonly string[], format: TextFormat): boolean {

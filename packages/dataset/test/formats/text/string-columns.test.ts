@@ -19,6 +19,8 @@ test.each([
   ["9|1,200", "1,200", 'thousands: ",", or decimal: ","'],
   ["9|1'200", "1'200", `thousands: "'"`],
   ["NA|NA|NA|7", "NA", 'nullValue: "NA"'],
+  ["9|120|ca. 30", "ca. 30", "correct it"],
+  ["9|120|2024-03-01", "2024-03-01", "correct it"],
   ["1|2|3|-|soon", "-", "permissive"],
   ["1|$2.50", "$2.50", "regexpReplace"],
   ["12,50 €|3 EUR", "12,50 €", "regexpReplace"],
@@ -47,6 +49,9 @@ test.each([
   ["v", "May|June|April"],
   ["v", "1984|Emma|Dune"],
   ["v", "n/a|-"],
+  ["v", "10115|80331|SW1A 1AA"],
+  ["promo_code", "MAY20|DEC2024"],
+  ["version", "2024.1.2|10.12.14"],
   ["customerID", "1|2|guest"],
   ["Postal Code", "10115|80331|n/a"],
 ])("the column %s with %s causes no warning", (name, values) => {

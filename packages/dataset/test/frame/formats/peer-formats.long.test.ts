@@ -153,6 +153,8 @@ test.each([
   [[["v"], ["<c><f>1+1</f><v>0</v></c>"]], "placeholder"],
   [[["v"], ['<c s="4"><v>1234</v></c>']], "leading zeros"],
   [[["v"], [1, '<mergeCell ref="A2:A3"/>']], "merged cells"],
+  [[["v"], [9], [120], ['<c s="1"><v>45352</v></c>']], "mixes long and date"],
+  [[["v"], ['<c t="b"><v>1</v></c>'], ["n/a"]], "mixes boolean and string"],
 ])("the sheet %j warns of %s", async (rows, what) => {
   expect((await collectWarnings(() => tutti.read.excel(workbook(rows)).count())).warnings.join()).toContain(what);
 });

@@ -6,7 +6,15 @@ import { objectBuilder } from "../../../base/object-builder.ts";
 import { distinctNames } from "../../../formats/csv/sniff-csv.ts";
 import { warnOfStrings } from "../../../formats/text/string-columns.ts";
 import { plainFormat } from "../../../plan/codecs/text-format.ts";
-import { isMoment, nullType, stringType, type DataType, type Field } from "../../../plan/data-type.ts";
+import {
+  isMoment,
+  isNumeric,
+  nullType,
+  stringType,
+  typeText,
+  type DataType,
+  type Field,
+} from "../../../plan/data-type.ts";
 import type { RowFormat } from "../row-format.ts";
 import { commonCellType, declaredNumber, type CellKind } from "./excel-cells.ts";
 import { PackedRows, type SheetRow } from "./packed-cells.ts";
@@ -54,9 +62,10 @@ export const openSheet: RowFormat["open"] = async (file, options, declared) => {
     const types = Array.from(cells.get(columns[index] ?? 0)?.kinds ?? [], (kind): DataType => ({ kind }));
     return { name, type: isInferred ? types.reduce(commonCellType, nullType) : stringType, nullable: true };
   });
-  const strings = schema.flatMap(({ name, type }, index) =>
-    isInferred && type.kind === "string" ? [{ name, texts: cells.get(columns[index] ?? 0)?.texts ?? [] }] : [],
-  );
+  const strings = schema.flatMap(({ name, type }, index) => {
+    const own = isInferred && type.kind === "string" ? cells.get(columns[index] ?? 0) : undefined;
+    return own === undefined || warnOfMixed(name, [...own.kinds], warn) ? [] : [{ name, texts: own.texts }];
+  });
   warnOfStrings(strings, { place: file.name, source: "excel", format: plainFormat });
   cells.clear();
   const positions = new Map(columns.map((column, index) => [column, index]));
@@ -93,6 +102,17 @@ export const openSheet: RowFormat["open"] = async (file, options, declared) => {
     },
   };
 };
+
+/** Warns of booleans among other cells, and of numbers among dates. The rule for strings misses them. True if it has warned. */
+function warnOfMixed(name: string, kinds: readonly CellKind[], warn: Warn): boolean {
+  const types = kinds.map((kind): DataType => ({ kind }));
+  const isMixed = kinds.includes("boolean") || (types.some(isNumeric) && types.some(isMoment));
+  if (isMixed)
+    warn(
+      `column ${JSON.stringify(name)} is read as strings, because it mixes ${types.map(typeText).join(" and ")}; pass nullValue, or declare its type with read.schema`,
+    );
+  return isMixed;
+}
 
 interface ColumnCells {
   readonly kinds: Set<CellKind>;
