@@ -22,13 +22,18 @@ type Lister = Pick<FileAccess, "list">;
  * mode, another program or a release without markers.
  */
 export function identifyWrites(files: Lister, names: readonly string[]): Promise<readonly (string | undefined)[]> {
-  const idsIn = markerReader(files, writeMarkerPrefix);
+  const known = new Map<string, Promise<string>>();
   return inParallel(names, async (name) => {
     if (!/^part(-\d+){1,2}(\.|$)/.test(path.basename(name))) return undefined;
     for (const output of outputsOf(name)) {
       // Old markers stay in a bucket that denies their removal.
-      const ids = await idsIn(output);
-      if (ids.length > 0) return ids.toSorted().join();
+      if (!known.has(output))
+        known.set(
+          output,
+          markersIn(files, output, writeMarkerPrefix).then((ids) => ids.toSorted().join()),
+        );
+      const id = await known.get(output);
+      if (id !== "") return id;
     }
     return undefined;
   });
@@ -45,7 +50,9 @@ export async function findUncommitted(files: FileAccess, names: readonly string[
   if (files.surplusIn !== undefined) return [];
   const appended = names.filter((name) => appendIdOf(name) !== undefined);
   const ids = new Set(
-    (await inParallel(new Set(appended.flatMap(outputsOf)), markerReader(files, appendMarkerPrefix))).flat(),
+    (
+      await inParallel(new Set(appended.flatMap(outputsOf)), (output) => markersIn(files, output, appendMarkerPrefix))
+    ).flat(),
   );
   return appended.filter((name) => ids.has(appendIdOf(name) ?? ""));
 }
@@ -55,21 +62,16 @@ function outputsOf(name: string): readonly string[] {
   return [name, ...partitionsUpFrom(path.dirname(name))].map((inner) => path.dirname(inner));
 }
 
-/** Returns a function that gives the ids of the markers in a directory, and lists each directory once. */
-function markerReader(files: Lister, prefix: string): (directory: string) => Promise<readonly string[]> {
-  const known = new Map<string, Promise<readonly string[]>>();
-  const read = async (directory: string): Promise<readonly string[]> => {
-    const entries = await files.list(directory).catch((thrown: unknown) => {
-      // Rights may be limited to the file or the partition that the caller named.
-      if (thrown instanceof DatasetError && (thrown.code === "not-found" || /denied|\b403\b/i.test(thrown.message)))
-        return [];
-      throw thrown;
-    });
-    return entries.flatMap(({ name }) => (name.startsWith(prefix) ? [path.parse(name.slice(prefix.length)).name] : []));
-  };
-  return (directory) => {
-    const ids = known.get(directory) ?? read(directory);
-    known.set(directory, ids);
-    return ids;
-  };
+/** Returns the ids of the markers in a directory. */
+async function markersIn(files: Lister, directory: string, prefix: string): Promise<readonly string[]> {
+  const entries = await files.list(directory).catch((thrown: unknown) => {
+    // Rights may be limited to the file or the partition that the caller named. Windows and macOS report that as EPERM.
+    if (
+      thrown instanceof DatasetError &&
+      (thrown.code === "not-found" || /denied|\b(403|EPERM)\b/i.test(thrown.message))
+    )
+      return [];
+    throw thrown;
+  });
+  return entries.flatMap(({ name }) => (name.startsWith(prefix) ? [path.parse(name.slice(prefix.length)).name] : []));
 }

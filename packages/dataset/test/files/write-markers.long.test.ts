@@ -1,5 +1,7 @@
 import { cp, readdir, rename } from "node:fs/promises";
 import { expect, test } from "vitest";
+import { DatasetError } from "../../src/base/dataset-error.ts";
+import { identifyWrites } from "../../src/files/write-markers.ts";
 import { findFiles } from "../../src/files/find-files.ts";
 import { openWithFolder } from "../open-with-folder.ts";
 import { stubS3 } from "./s3/stub-s3.ts";
@@ -34,4 +36,9 @@ test("an append to a bucket whose data files were archived has the same names, a
   await append.json("s3://lake/in");
   expect(new Set([...first, ...(await idsOf("s3://lake/in/part-00000.json"))]).size).toBe(2);
   expect(store.objects.size).toBe(3);
+});
+
+test("a file has no id if Windows or macOS denies the listing of its directory", async () => {
+  const list = () => Promise.reject(new DatasetError("unreadable", "EPERM: operation not permitted, scandir"));
+  expect(await identifyWrites({ list }, ["out/day=1/part-0.json"])).toEqual([undefined]);
 });

@@ -47,7 +47,7 @@ async function namesIn(directory: string): Promise<ReadonlyMap<string, readonly 
   const entries = await localFiles.list(directory).catch((thrown: unknown) => {
     // The parent of an output may be missing, or closed to this user.
     const { code = "" } = (thrown as Error).cause as NodeJS.ErrnoException;
-    if (["ENOENT", "ENOTDIR", "EACCES"].includes(code)) return [];
+    if (["ENOENT", "ENOTDIR", "EACCES", "EPERM"].includes(code)) return [];
     throw thrown;
   });
   return Map.groupBy(
