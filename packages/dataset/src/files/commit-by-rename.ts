@@ -14,6 +14,7 @@ import { cleanUp } from "./publish/clean-up.ts";
 import {
   checkAccess,
   filesBelow,
+  hiddenName,
   mark,
   moveFiles,
   stagedPlaces,
@@ -31,7 +32,8 @@ export function commitByRename(files: FileAccess): OutputCommitter {
       const exists = (await abortable.look(output)) !== undefined;
       if (exists && mode === "ignore") return undefined;
       if (exists && mode === "errorIfExists") throw outputExists(output);
-      const directory = hiddenName(output);
+      const id = randomUUID();
+      const directory = hiddenName(output, id);
       const parent = path.dirname(directory);
       if (files.sync !== undefined && (await files.look(parent)) === undefined) await files.makeDirectory(parent);
       await abortable.makeDirectory(directory, { isSynced: false });
@@ -39,9 +41,8 @@ export function commitByRename(files: FileAccess): OutputCommitter {
         directory,
         async commit(parts, scope) {
           const places = await stagedPlaces(files, directory, parts);
-          if (exists && mode === "append")
-            return await appendFiles(files, { staging: directory, output, places }, scope);
-          const markers = mode === "append" ? [writeMarkerPrefix + randomUUID(), successName] : [successName];
+          if (exists && mode === "append") return await appendFiles(files, { id, output, places }, scope);
+          const markers = mode === "append" ? [writeMarkerPrefix + id, successName] : [successName];
           await complete(files, directory, { places, markers });
           if (exists) return await replace(files, { from: directory, to: output }, scope);
           // Another job may have written the output in the meantime. A rename would silently replace an empty directory.
@@ -88,7 +89,7 @@ async function complete(
 /** Between the two renames, readers find no output; they never find a mixture. */
 async function replace(files: FileAccess, { from, to }: FilePlace, { changes }: QueryScope): Promise<void> {
   if (files === localFiles) await checkRemovable(to);
-  const [old, withdraw] = [hiddenName(to), changes.begin()];
+  const [old, withdraw] = [hiddenName(to, randomUUID()), changes.begin()];
   await files.rename(to, old).catch((thrown: unknown) => {
     if (files === localFiles) withdraw();
     failByRace(thrown);
@@ -128,10 +129,6 @@ function failByRace(thrown: unknown): never {
 
 function asConflict({ code, plainMessage, cause }: DatasetError): DatasetError {
   return new DatasetError(code, plainMessage, { cause, isConflict: true });
-}
-
-function hiddenName(output: string): string {
-  return joinPath(path.dirname(output), `.${path.basename(output)}.${randomUUID()}`);
 }
 
 export function outputExists(output: string): DatasetError {

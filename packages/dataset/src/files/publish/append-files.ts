@@ -1,4 +1,3 @@
-import { randomUUID } from "node:crypto";
 import path from "node:path";
 import { inParallel } from "@tutti/stdx";
 import type { QueryScope } from "../../base/query-scope.ts";
@@ -10,13 +9,24 @@ import { childOf } from "../paths/listing.ts";
 import { existingSpelling } from "../paths/partition-name.ts";
 import { appendIdOf, appendMarkerPrefix } from "../write-markers.ts";
 import { cleanUp } from "./clean-up.ts";
-import { directoriesTo, filesBelow, mark, moveFiles, successName, type FilePlace } from "./publish-steps.ts";
+import {
+  directoriesTo,
+  filesBelow,
+  hiddenName,
+  mark,
+  moveFiles,
+  successName,
+  type FilePlace,
+} from "./publish-steps.ts";
 
 /** An append that has been moving its files for this time counts as killed. If it is only slow, it fails. */
 const movingMsMax = 3_600_000;
 
+const markerPattern: RegExp = new RegExp(`^${appendMarkerPrefix}([0-9a-f-]{36})`);
+
 interface Append {
-  readonly staging: string;
+  /** A UUID. The files are staged in the {@link hiddenName} with this id. */
+  readonly id: string;
   readonly output: string;
   readonly places: readonly FilePlace[];
 }
@@ -26,9 +36,10 @@ interface Append {
  * Moving the marker away is the commit. This needs no lock and no hard link, and readers need no right to write.
  */
 export async function appendFiles(files: FileAccess, append: Append, { changes }: QueryScope): Promise<void> {
-  const [{ staging, output }, id] = [append, randomUUID()];
+  const { id, output } = append;
+  const staging = hiddenName(output, id);
   await files.makeDirectory(output);
-  const { places, created } = await placesIn(files, append, id);
+  const { places, created } = await placesIn(files, append);
   const names = places.map(({ to }) => to);
   const directories = directoriesTo(output, names);
   // The rename of a single file is atomic by itself.
@@ -58,8 +69,7 @@ export async function appendFiles(files: FileAccess, append: Append, { changes }
 /** Gives the files unique names in the existing directories of their partitions. `created` are the missing directories. */
 async function placesIn(
   files: FileAccess,
-  { output, places }: Append,
-  id: string,
+  { id, output, places }: Append,
 ): Promise<{ readonly places: readonly FilePlace[]; readonly created: readonly string[] }> {
   const present = new Set([""]);
   const depth = places.reduce((most, { to }) => Math.max(most, to.split("/").length - 1), 0);
@@ -107,13 +117,16 @@ async function discard(
 
 async function discardKilled(files: FileAccess, output: string): Promise<void> {
   for (const { name } of await files.list(output)) {
-    if (!name.startsWith(appendMarkerPrefix)) continue;
-    const status = await files.look(joinPath(output, name));
-    if (status === undefined || Date.now() - status.modifiedMs < movingMsMax) continue;
-    const id = path.parse(name.slice(appendMarkerPrefix.length)).name;
+    const [, id] = markerPattern.exec(name) ?? [];
+    if (id === undefined) continue;
+    // `_SUCCESS` has just been written, so both times are of the clock of the store.
+    const [begun, now] = await inParallel([name, successName], (one) => files.look(joinPath(output, one)));
+    if (begun === undefined || now === undefined || now.modifiedMs - begun.modifiedMs < movingMsMax) continue;
     const marker = joinPath(output, `${appendMarkerPrefix}${id}.failed`);
     // Fencing: either this rename succeeds, or the one with which the owner commits.
     if (name !== path.basename(marker)) await files.rename(joinPath(output, name), marker);
+    // An owner that is only slow must find no more files to move, because no marker would hide them.
+    await files.remove(hiddenName(output, id));
     const names = (await filesBelow(files, output, { followsLinks: true })).filter((file) => appendIdOf(file) === id);
     await discard(files, { output, marker, names });
   }

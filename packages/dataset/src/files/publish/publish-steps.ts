@@ -18,6 +18,11 @@ export interface FilePlace {
   readonly to: string;
 }
 
+/** Returns a name beside an output that readers skip. */
+export function hiddenName(output: string, id: string): string {
+  return joinPath(path.dirname(output), `.${path.basename(output)}.${id}`);
+}
+
 /** Returns the files in a directory and below it, relative to it. */
 export async function filesBelow(
   files: FileAccess,

@@ -1,8 +1,10 @@
+import { randomUUID } from "node:crypto";
 import { cpSync, mkdirSync, readdirSync, renameSync, utimesSync, writeFileSync } from "node:fs";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { QueryScope } from "../../../src/base/query-scope.ts";
 import { localFiles } from "../../../src/files/local-files.ts";
 import { appendFiles } from "../../../src/files/publish/append-files.ts";
+import { hiddenName } from "../../../src/files/publish/publish-steps.ts";
 import { createContext } from "../../../src/index.ts";
 import { openWithFolder } from "../../open-with-folder.ts";
 
@@ -15,7 +17,8 @@ const namesIn = (output: string): string[] => readdirSync(output, { recursive: t
 
 /** Appends a row to each of three partitions. Calls `beforeRename` before each file moves, and before the commit. */
 async function appendThree(output: string, beforeRename: (step: number) => Promise<void> | void): Promise<void> {
-  const staging = `${output}-staging`;
+  const id = randomUUID();
+  const staging = hiddenName(output, id);
   mkdirSync(staging);
   const places = ["a", "b", "c"].map((day) => ({ from: day, to: `day=${day}/part-0.json` }));
   for (const { from } of places) writeFileSync(`${staging}/${from}`, '{"n":1}\n');
@@ -25,7 +28,7 @@ async function appendThree(output: string, beforeRename: (step: number) => Promi
     if (waiting !== undefined) await waiting;
     renameSync(from, to);
   };
-  await appendFiles({ ...localFiles, rename }, { staging, output, places }, QueryScope.root());
+  await appendFiles({ ...localFiles, rename }, { id, output, places }, QueryScope.root());
 }
 
 test("readers see nothing of an append that is killed before its commit", async () => {
@@ -56,6 +59,28 @@ test("an append whose last file cannot be moved leaves the output as it was", as
     appendThree(output, (step) => (step === 3 ? Promise.reject(new Error("full")) : undefined)),
   ).rejects.toThrow("full");
   expect(namesIn(output)).toEqual(before);
+});
+
+test("an append that continues after another one has removed its first files adds no rows", async () => {
+  const output = `${directory}/paused`;
+  await one.json(output);
+  let other: Promise<unknown> | undefined;
+  const paused = appendThree(output, async (step) => {
+    if (step === 1) return;
+    for (const name of readdirSync(output)) utimesSync(`${output}/${name}`, 1, 1);
+    await (other ??= one.json(output));
+  });
+  await expect(paused).rejects.toThrow("ENOENT");
+  expect(await tutti.textFile(output).count()).toBe(2);
+});
+
+test("an append whose clock is ahead of the file system keeps the files of a running append", async () => {
+  const output = `${directory}/ahead`;
+  await one.json(output);
+  vi.useFakeTimers({ toFake: ["Date"], now: Date.now() + 7_200_000 });
+  onTestFinished(() => void vi.useRealTimers());
+  await appendThree(output, async (step) => void (step === 4 && (await one.json(output))));
+  expect(await tutti.textFile(output).count()).toBe(5);
 });
 
 test.for([
