@@ -17,6 +17,13 @@ export interface FileAccess {
    * the files of a commit one by one have it.
    */
   readonly surplusIn?: (directory: string) => Promise<readonly string[]>;
+  /** Returns those of some listed files that such a commit is still adding. Rejects if an overwrite excludes one of them. */
+  readonly uncommittedAmong?: (names: readonly string[]) => Promise<readonly string[]>;
+  /**
+   * Returns the entries of a directory under "". While a commit changes inner directories, `list` rejects, and this adds their committed
+   * entries as `listBelow` does.
+   */
+  readonly listCommitted?: (directory: string) => Promise<ReadonlyMap<string, readonly FileEntry[]>>;
   /** Returns the direct entries of a directory, in no order. A store may leave out the names up to `after`. */
   list(directory: string, options?: { readonly after: string }): Promise<readonly FileEntry[]>;
   /**

@@ -11,17 +11,18 @@ export function listOnce(
   { readsPartitions }: { readonly readsPartitions: boolean },
 ): FileAccess["list"] {
   const known = new Map<string, Promise<readonly FileEntry[]>>();
+  const listCommitted = async (directory: string): Promise<ReadonlyMap<string, readonly FileEntry[]>> =>
+    (await files.listCommitted?.(directory)) ?? new Map([["", await files.list(directory)]]);
   const list = async (directory: string): Promise<readonly FileEntry[]> => {
-    const entries = await files.list(directory);
-    if (!readsPartitions || files.listBelow === undefined || !hasOnlyPartitions(entries)) return entries;
-    const tree = await files.listBelow(directory);
+    let tree = await listCommitted(directory);
+    if (readsPartitions && files.listBelow !== undefined && tree.size === 1 && hasOnlyPartitions(tree.get("") ?? []))
+      tree = await files.listBelow(directory);
     // A writer may have changed the directory between the two listings.
-    const current = tree.get("");
-    if (current === undefined) return await files.list(directory);
+    if (!tree.has("")) tree = await listCommitted(directory);
     for (const [name, inner] of tree) {
       if (name !== "") known.set(path.join(directory, name, "/"), Promise.resolve(inner));
     }
-    return current;
+    return tree.get("") ?? [];
   };
   return (directory) => {
     const key = path.join(directory, "/");

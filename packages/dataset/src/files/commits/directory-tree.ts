@@ -123,11 +123,10 @@ export async function withoutUncommitted<Listed extends { readonly path: string 
   const places = listed.map((file) => ({ ...locate(file.path), file }));
   const lists = await inParallel(
     Map.groupBy(places, ({ files }) => files),
-    ([files, own]) =>
-      findUncommitted(
-        files.withSignal?.(signal) ?? files,
-        own.map((place) => place.path),
-      ),
+    ([store, own]) => {
+      const [files, names] = [store.withSignal?.(signal) ?? store, own.map((place) => place.path)];
+      return files.uncommittedAmong?.(names) ?? findUncommitted(files, names);
+    },
   );
   const uncommitted = new Set(lists.flat());
   return places.filter((place) => !uncommitted.has(place.path)).map(({ file }) => file);

@@ -10,7 +10,7 @@ import { createHttpReader } from "../http/http-reader.ts";
 import { matchByListing } from "../match-by-listing.ts";
 import { uniqueName } from "../part-names.ts";
 import { childOf } from "../paths/listing.ts";
-import { parsePartitionName } from "../paths/partition-name.ts";
+import { partitionsUpFrom } from "../paths/partition-name.ts";
 import { textIn } from "../text-in.ts";
 import { namingFailures } from "../unreachable.ts";
 import { writeIf } from "./conditional-write.ts";
@@ -20,6 +20,7 @@ import { callS3, isDenied, openS3, parseS3Name, s3Failure, type S3Request } from
 import { createS3Writer } from "./s3-writer.ts";
 
 type Signal = AbortSignal | undefined;
+type Tree = ReadonlyMap<string, readonly FileEntry[]>;
 
 /** The objects of a store that speaks the protocol of S3. A name is `/bucket/key`, or `/profile@bucket/key`. */
 export interface ObjectStore extends FileAccess {
@@ -67,14 +68,16 @@ function createS3Files(signal: Signal): ObjectStore {
     join,
     list: (directory, options) =>
       options === undefined
-        ? listCommitted(directory, signal)
+        ? listCommitted(directory, { signal }).then((tree) => tree.get("") ?? [])
         : listAll(
             directory,
             { delimiter: "/", "start-after": parseS3Name(join(directory, options.after)).key },
             signal,
           ),
     surplusIn: (directory) => surplusIn(directory, signal),
-    listBelow: (directory) => listBelow(directory, signal),
+    uncommittedAmong: (names) => uncommittedAmong(names, signal),
+    listCommitted: (directory) => listCommitted(directory, { signal, mayDescend: true }),
+    listBelow: async (directory) => treeOf(directory, await listAll(directory, {}, signal)),
     match: (directory, pattern, lister) => matchByListing({ list: lister.list, join }, directory, pattern),
     openRead: async (name, version) =>
       namingFailures(
@@ -143,9 +146,10 @@ async function checkRemovable(name: string, signal: Signal): Promise<void> {
   );
 }
 
-async function listBelow(directory: string, signal: Signal): Promise<ReadonlyMap<string, readonly FileEntry[]>> {
+/** Groups the objects below a directory by their own directories. */
+function treeOf(directory: string, objects: readonly FileEntry[]): Tree {
   const tree = new Map<string, FileEntry[]>([["", []]]);
-  for (const object of await listAll(directory, {}, signal)) {
+  for (const object of objects) {
     const parts = object.name.split("/");
     const name = parts.pop() ?? "";
     // `list` does not show a directory with an empty name either.
@@ -206,41 +210,72 @@ async function listNamed(directory: string, signal: Signal): Promise<readonly Fi
 }
 
 /** Returns the entries that a directory had before its writer began, or has after it. */
-async function listCommitted(directory: string, signal: Signal): Promise<readonly FileEntry[]> {
+async function listCommitted(
+  directory: string,
+  { signal, mayDescend = false }: { readonly signal: Signal; readonly mayDescend?: boolean },
+): Promise<Tree> {
   const output = directory.replace(/\/$/, "");
+  const isDeep = (state: OutputState | undefined): boolean =>
+    state?.surplus.some((name) => name.includes("/")) === true;
   for (let before: OutputState | undefined; ;) {
-    const entries = await listNamed(directory, signal);
-    if (!entries.some(({ name }) => isClaim(name))) return entries;
+    const entries = await (isDeep(before) ? listAll(directory, {}, signal) : listNamed(directory, signal));
+    if (!isDeep(before) && !entries.some(({ name }) => isClaim(name))) return new Map([["", entries]]);
     const claim = await findClaim(output, signal);
     const state = claim?.state;
-    // Files in inner directories are listed later, without this claim.
-    if (claim !== undefined && (state?.isWhole !== true || state.surplus.some((name) => name.includes("/"))))
+    // The caller would list inner directories later, without this claim.
+    if (claim !== undefined && (state?.isWhole !== true || (isDeep(state) && !mayDescend)))
       throw beingCommitted(output, claim.staleAt);
     // A state applies to a listing only if it held before and after the listing.
-    if (state !== undefined && isDeepStrictEqual(state, before))
-      return entries.filter(({ name }) => !isClaim(name) && !state.surplus.includes(name));
+    if (state !== undefined && isDeepStrictEqual(state, before)) {
+      const surplus = new Set(state.surplus);
+      const kept = entries.filter(({ name }) => !isClaim(name) && !surplus.has(name));
+      return isDeep(state)
+        ? treeOf(
+            directory,
+            kept.filter(({ name }) => !isPending(name)),
+          )
+        : new Map([["", kept]]);
+    }
     before = state;
   }
 }
 
-/** Reads the claims of the directories of which this one is a partition. */
-async function surplusIn(directory: string, signal: Signal): Promise<readonly string[]> {
-  const inner = directory.replace(/\/$/, "");
-  const found: (readonly string[])[] = [];
-  for (let output = inner; parsePartitionName(path.posix.basename(output)) !== undefined;) {
-    output = path.posix.dirname(output);
-    if (parseS3Name(output).key === "") break;
+/** Reads the claims of the outputs of which some directories are partitions. */
+async function claimsAbove(
+  directories: readonly string[],
+  signal: Signal,
+): Promise<readonly (OutputState & { readonly output: string; readonly staleAt: Date })[]> {
+  const outputs = new Set(directories.flatMap(partitionsUpFrom).map((name) => path.posix.dirname(name)));
+  const lists = await inParallel(outputs, async (output) => {
+    if (parseS3Name(output).key === "") return [];
     const claim = await findClaim(output, signal).catch((thrown: unknown) => {
       // Credentials may be limited to the directory that the caller named.
       if (!(thrown instanceof DatasetError && thrown.code === "unreadable")) throw thrown;
     });
-    if (claim?.state === undefined) continue;
+    return claim?.state === undefined ? [] : [{ ...claim.state, output, staleAt: claim.staleAt }];
+  });
+  return lists.flat();
+}
+
+async function surplusIn(directory: string, signal: Signal): Promise<readonly string[]> {
+  const inner = directory.replace(/\/$/, "");
+  return (await claimsAbove([inner], signal)).flatMap(({ output, surplus, isWhole, staleAt }) => {
     const prefix = `${inner.slice(output.length + 1)}/`;
-    const own = claim.state.surplus.filter((name) => name.startsWith(prefix));
-    if (own.length > 0 && !claim.state.isWhole) throw beingCommitted(output, claim.staleAt);
-    found.push(own.map((name) => name.slice(prefix.length)));
-  }
-  return found.flat();
+    const own = surplus.filter((name) => name.startsWith(prefix));
+    if (own.length > 0 && !isWhole) throw beingCommitted(output, staleAt);
+    return own.map((name) => name.slice(prefix.length));
+  });
+}
+
+async function uncommittedAmong(names: readonly string[], signal: Signal): Promise<readonly string[]> {
+  const listed = new Set(names);
+  const directories = new Set(names.map((name) => path.posix.dirname(name)));
+  return (await claimsAbove([...directories], signal)).flatMap(({ output, surplus, lacksSuccess, staleAt }) => {
+    const own = surplus.map((name) => `${output}/${name}`).filter((name) => listed.has(name));
+    // This is an overwrite. The listing may be older than its claim, and lack the files that replace these.
+    if (own.length > 0 && lacksSuccess) throw beingCommitted(output, staleAt);
+    return own;
+  });
 }
 
 function beingCommitted(output: string, staleAt: Date): DatasetError {

@@ -99,6 +99,41 @@ test("an output has its old or its new rows wherever the process that replaces i
   expect(counts).toEqual(new Set([5, 7]));
 });
 
+/** Writes two partitions, and kills a second write of three while it copies its files. */
+async function killPartitioned(mode: "append" | "overwrite"): Promise<void> {
+  const writerOf = (count: number) =>
+    tutti.rangeFrame(count).selectExpr("id", "id AS day").write.mode(mode).partitionBy("day");
+  await writerOf(2).json("s3://lake/out");
+  let copyCount = 0;
+  killAt((request) => isCopy(request) && (copyCount += 1) === 3);
+  await expect(writerOf(3).json("s3://lake/out")).rejects.toThrow(/403/);
+  store.fail = () => undefined;
+}
+
+test.for(["append", "overwrite"] as const)(
+  "readers get the old rows after a partitioned %s is killed",
+  async (mode) => {
+    await killPartitioned(mode);
+    for (const name of ["out", "out/*/*.json", "o*/day=*"])
+      expect(await tutti.textFile(`s3://lake/${name}`).count()).toBe(2);
+  },
+);
+
+test("a table skips the files of a killed append to its location, and rejects those of a killed overwrite", async () => {
+  await using own = createContext({
+    settings: { "spark.sql.warehouse.dir": `${directory}/house` },
+    sqlReadsFiles: true,
+    sqlWritesFiles: true,
+  });
+  await own.runSqlScript(`create table t (id int, day int) using json partitioned by (day) location 's3://lake/out';
+    alter table t add partition (day=0) partition (day=1)`);
+  await killPartitioned("append");
+  expect(await own.sparkSql`select * from t`.count()).toBe(2);
+  store.objects.clear();
+  await killPartitioned("overwrite");
+  await expect(own.sparkSql`select * from t`.count()).rejects.toThrow("is being committed");
+});
+
 test("a claim that meets another request is repeated, but not forever", async () => {
   // The first creation in a bucket is sent twice.
   await storage.create("s3://lake/first", "");

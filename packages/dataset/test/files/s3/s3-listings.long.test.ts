@@ -63,7 +63,18 @@ test("an overwrite that starts between the two listings of a table does not mix 
     putFiles("t/day=1/new");
     putClaim("t", ["day=1/new"]);
   });
-  await expect(linesOf("t")).rejects.toThrow("is being committed");
+  expect(await linesOf("t")).toEqual(["t/day=1/old", "t/day=2/old"]);
+});
+
+test("an overwrite that commits while the partitions are listed gives its new rows", async () => {
+  putFiles("t/day=1/old", "t/day=2/old", "t/day=1/new");
+  putClaim("t", ["day=1/new", "day=3/new"]);
+  before(isDeepListing, () => {
+    putFiles("t/day=3/new");
+    putClaim("t", ["day=1/old", "day=2/old"]);
+    store.objects.delete("lake/t/day=1/old");
+  });
+  expect(await linesOf("t")).toEqual(["t/day=1/new", "t/day=3/new"]);
 });
 
 test("an overwrite that ends between the two listings of a table loses no partition", async () => {
