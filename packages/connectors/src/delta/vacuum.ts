@@ -1,12 +1,13 @@
 import path from "node:path";
 import { unescape } from "node:querystring";
 import { storage, throwIfAborted } from "@tutti/dataset/tables";
+import { warnOnce } from "@tutti/stdx";
 import { invalidArgument } from "../shared/check-store-options.ts";
 import type { AddFile, RemoveFile } from "./actions.ts";
 import { readCheckpoint } from "./checkpoint.ts";
 import { fileOfVector } from "./deletion-vector.ts";
 import { commitOf, notATable } from "./delta-log.ts";
-import { commitTimeMs, mapRequests, type TableAccess } from "./log-files.ts";
+import { commitTimeMs, mapRequests, pathOfUri, type TableAccess } from "./log-files.ts";
 import type { DeltaVacuumOptions } from "./operation-options.ts";
 import type { Snapshot } from "./snapshot.ts";
 import { checkWritable } from "./table-features.ts";
@@ -38,7 +39,16 @@ export async function vacuum(
   if (snapshot === undefined) throw notATable(root);
   checkWritable(snapshot, root);
   const removed = await removedSince(snapshot, { oldestMs, isInCheckpoint: retentionMs <= safeMs }, access);
-  const isNeeded = testOf([...(await log.filesOf(snapshot, signal)), ...removed], root, names);
+  const live = await log.filesOf(snapshot, signal);
+  const missing = await findMissing(live, new Set(names), access);
+  if (missing !== undefined) {
+    warnOnce(
+      "TUTTI_OPERATION",
+      `vacuum has removed nothing, because the table's data file ${missing} does not exist; restore it, or remove the checkpoint if that has a wrong name for it`,
+    );
+    return [];
+  }
+  const isNeeded = testOf([...live, ...removed], root, names);
   const unused = names.filter((name) => !isNeeded(name));
   let doneCount = 0;
   const expired = await mapRequests(unused, async (name) => {
@@ -56,6 +66,20 @@ export async function vacuum(
     return isExpired ? [name] : [];
   });
   return expired.flat();
+}
+
+/** Checkpoints have no checksum. If a name in one is damaged, the real file looks unused. */
+async function findMissing(
+  live: readonly AddFile[],
+  listed: ReadonlySet<string>,
+  { root, signal }: TableAccess,
+): Promise<string | undefined> {
+  for (const { path: uri } of live) {
+    const [name, file] = [unescape(uri), pathOfUri(root, uri)];
+    // An absolute path may belong to another store.
+    if (!listed.has(name) && file !== name && (await storage.stat(file, { signal })) === undefined) return file;
+  }
+  return undefined;
 }
 
 /** Skips hidden names, links, and other tables within the directory. */

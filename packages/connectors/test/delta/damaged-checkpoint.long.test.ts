@@ -1,4 +1,4 @@
-import { cpSync, mkdtempSync, rmSync, truncateSync } from "node:fs";
+import { cpSync, mkdtempSync, readdirSync, renameSync, rmSync, truncateSync, utimesSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { createContext } from "@tutti/dataset";
@@ -48,4 +48,14 @@ test("the commits replace damaged checkpoints only if they are complete", async 
   expect(await collectWarnings(async () => expect(await read(root)).toEqual([3, 4]))).toHaveLength(2);
   rmSync(inLog(root, 1, "json"));
   await expect(read(root)).rejects.toThrow(/\[unreadable\].*lacks commit 1; restore/);
+});
+
+test("vacuum removes nothing while the log has a wrong name for a data file", async () => {
+  const root = `${folder}/renamed`;
+  await write(root, 0);
+  const name = readdirSync(root).find((one) => one.endsWith(".parquet"));
+  renameSync(`${root}/${name}`, `${root}/other.parquet`);
+  utimesSync(`${root}/other.parquet`, 1000, 1000);
+  expect(await collectWarnings(() => deltaTable(root).vacuum(tutti))).toEqual([expect.stringContaining(`${name}`)]);
+  expect(readdirSync(root)).toContain("other.parquet");
 });
