@@ -23,7 +23,8 @@ export type ReservedDirectory = Pick<FragmentDirectory, "path"> & { readonly rem
 const removedAtExit = new Set<string>();
 
 function removeAllNow(): void {
-  for (const directory of removedAtExit) if (existsSync(directory)) rmSync(directory, { recursive: true, force: true });
+  for (const directory of removedAtExit)
+    if (existsSync(directory)) rmSync(directory, { recursive: true, force: true, maxRetries: 3 });
 }
 
 /** `process.exit()` leaves the owner no time, so the directory is also removed then. After a kill, `sweepOnce` finds it by its name. */
@@ -32,7 +33,7 @@ function ownDirectory(directory: string): ReservedDirectory {
   return {
     path: directory,
     async remove() {
-      if (existsSync(directory)) await rm(directory, { recursive: true, force: true });
+      if (existsSync(directory)) await rm(directory, { recursive: true, force: true, maxRetries: 3 });
       if (removedAtExit.delete(directory) && removedAtExit.size === 0) process.off("exit", removeAllNow);
     },
   };

@@ -1,10 +1,9 @@
-import { rmSync } from "node:fs";
 import { mkdir, rename, rm, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { Readable } from "node:stream";
 import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
-import { openFragmentDirectory, temporaryName } from "./fragment-directory.ts";
+import { openFragmentDirectory, reserveDirectory, type ReservedDirectory } from "./fragment-directory.ts";
 import { chunksOfWhole } from "./read-file.ts";
 
 /** The content of one file: its bytes, or a stream of Node.js or of the web. Strings in a stream are encoded as UTF-8. */
@@ -31,16 +30,15 @@ export interface Spools {
 }
 
 export function createSpools(): Spools {
-  const root = temporaryName();
+  let root: ReservedDirectory | undefined;
   const stored = new WeakMap<readonly string[], Promise<void>>();
   const unused = new FinalizationRegistry<string>((directory) => void rm(directory, removal).catch(() => undefined));
-  const removeNow = (): void => rmSync(root, removal);
   let count = 0;
   return {
     add(content, options) {
-      if (count === 0) process.once("exit", removeNow);
+      root ??= reserveDirectory();
       count += 1;
-      const directory = path.join(root, String(count));
+      const directory = path.join(root.path, String(count));
       const paths = Object.freeze([directory]);
       const storing = store(content, { ...options, directory });
       // The first query reports the error.
@@ -51,9 +49,7 @@ export function createSpools(): Spools {
     },
     whenStored: (paths) => stored.get(paths),
     async close() {
-      if (count === 0) return;
-      process.off("exit", removeNow);
-      await rm(root, removal);
+      await root?.remove();
     },
   };
 }
