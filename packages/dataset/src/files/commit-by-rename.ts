@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import { lstat } from "node:fs/promises";
 import path from "node:path";
 import { inParallel } from "@tutti/stdx";
-import { DatasetError } from "../base/dataset-error.ts";
+import { DatasetError, hasFlag } from "../base/dataset-error.ts";
 import type { QueryScope } from "../base/query-scope.ts";
 import { isAttemptName } from "./attempt-name.ts";
 import type { FileAccess } from "./file-access.ts";
@@ -45,9 +45,14 @@ export function commitByRename(files: FileAccess): OutputCommitter {
           const markers = mode === "append" ? [writeMarkerPrefix + id, successName] : [successName];
           await complete(files, directory, { places, markers });
           if (exists) return await replace(files, { from: directory, to: output }, scope);
-          // Another job may have written the output in the meantime. A rename would silently replace an empty directory.
-          if ((await files.look(output)) !== undefined) throw asConflict(outputExists(output));
-          await publishByRename(files, { from: directory, to: output }, scope).catch(failByRace);
+          try {
+            // Another job may have written the output in the meantime. A rename would silently replace an empty directory.
+            if ((await files.look(output)) !== undefined) throw asConflict(outputExists(output));
+            await publishByRename(files, { from: directory, to: output }, scope).catch(failByRace);
+          } catch (thrown) {
+            if (mode !== "append" || !hasFlag(thrown, "isConflict")) throw thrown;
+            await appendFiles(files, { id, output, places: places.map(({ to }) => ({ from: to, to })) }, scope);
+          }
         },
         abort: () => files.remove(directory),
       };

@@ -100,3 +100,13 @@ test.for([
   expect(await tutti.textFile(output).count()).toBe(isOld ? 2 : 5);
   expect(namesIn(output).filter((name) => /part-|_append_/.test(name))).toHaveLength(isOld ? 2 : 5);
 });
+
+test("appends that all find no output keep their rows", async () => {
+  const output = `${directory}/first`;
+  await Promise.all(
+    [1, 2, 3, 4, 5, 6].map(() =>
+      tutti.rangeFrame(4).selectExpr("id", "id % 2 as p").write.mode("append").partitionBy("p").parquet(output),
+    ),
+  );
+  expect(await tutti.read.parquet(output).count()).toBe(24);
+});
