@@ -48,7 +48,8 @@ export async function findParquet(
   const hasTypes = hasSeveralTypes(scan, leaves, ownLeaves);
   const conversion = createConversion(allowingNull(driftingFields(scan, ownLeaves, groups)), { scan, groups });
   const isDrifting = hasTypes || conversion !== undefined;
-  const isUnion = isMerged || isDrifting || hasStrays || addsDeclaredFields(scan, leaves);
+  const partial = columnNames(leaves.filter(({ name, isInAll }) => !isInAll && prefersStored(partitions, name)));
+  const isUnion = isMerged || isDrifting || hasStrays || partial.size > 0 || addsDeclaredFields(scan, leaves);
   warnOfLosses(scan, ownLeaves, isUnion);
   const call: RelationParts["call"] = (some, options) => readCall(some, { isUnion, options });
   const first = (groups[0]?.columns ?? []).map(({ name, engineType: type }) => ({ name, type }));
@@ -74,6 +75,7 @@ export async function findParquet(
     return {
       name,
       hasNoNull: filled.has(name),
+      isPartial: partial.has(name.toLowerCase()),
       isWidened: widened.has(name.toLowerCase()),
       ...(conversion?.valueOf(name) ?? storedColumn(sql, node, scan)),
     };
@@ -104,6 +106,10 @@ export async function findParquet(
       }),
     fetch: (wanted, options) => fetchColumns(found, wanted, options),
   };
+}
+
+function prefersStored(partitions: readonly PartitionColumn[], name: string): boolean {
+  return partitionNamed(partitions, name)?.prefersStored === true;
 }
 
 /** Groups files by their type trees. Throws if the first file is damaged. */
@@ -150,9 +156,9 @@ function partitionedRelation(files: readonly ScanFile[], { call, partitions, pre
     present.some((column) => column.name.toLowerCase() === name) ? [] : `${sql} AS ${name}`,
   );
   const rows = `(SELECT ${["*", ...virtual, ...items].join(", ")} FROM ${call(sources, options)})`;
-  // Only stray files store a partition column, and these files may not be among them.
+  // Only some files store a partition column, and these files may not be among them.
   const missing = present
-    .filter(({ name }) => partitionNamed(partitions, name)?.stray !== undefined)
+    .filter(({ name }) => partitionNamed(partitions, name)?.stray !== undefined || prefersStored(partitions, name))
     .map(({ name, type }) => `NULL::${String(type)} AS ${sqlName(name)}`);
   return missing.length === 0
     ? rows

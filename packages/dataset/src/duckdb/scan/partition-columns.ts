@@ -16,7 +16,9 @@ export function partitionColumns(files: readonly FoundFile[], scan: ScanNode): r
   );
   return Array.from(names, ([key, [first]]): PartitionColumn => {
     const values = files.map((file) => partitionValueOf(file, key));
-    const type = typeOf(new Set(values.filter((value) => typeof value === "string")));
+    const declared = scan.schema?.find(({ name }) => name.toLowerCase() === key)?.type;
+    const type =
+      declared?.kind === "string" ? stringType : typeOf(new Set(values.filter((value) => typeof value === "string")));
     const prefersStored = scan.options["basePath"] !== undefined;
     return {
       prefersStored,
@@ -86,10 +88,10 @@ function columnOf(
   { value, isStray }: ItemNames,
   stored: FoundColumn | undefined,
 ): FoundColumn {
-  if (prefersStored && stored !== undefined) {
+  if (prefersStored && stored !== undefined && stored.isPartial !== true) {
     return stored.format === undefined ? stored : { ...stored, sql: `coalesce(${stored.sql}, ${value})` };
   }
-  if (stray === undefined || stored === undefined) {
+  if ((stray === undefined && !prefersStored) || stored === undefined) {
     if (stray !== undefined) {
       warnOnce(
         "TUTTI_GUESSED_DATA",
@@ -98,7 +100,8 @@ function columnOf(
     }
     return { name, type, sql: castTo(value, type), hasNoNull: !hasNull && stray === undefined };
   }
-  const either = `CASE WHEN ${isStray} THEN CAST(${stored.sql} AS VARCHAR) ELSE ${value} END`;
+  const text = `CAST(${stored.sql} AS VARCHAR)`;
+  const either = prefersStored ? `coalesce(${text}, ${value})` : `CASE WHEN ${isStray} THEN ${text} ELSE ${value} END`;
   const fits = isSameType(type, stored.type) || (isIntegral(type) && isIntegral(stored.type));
   const common = fits ? type : stringType;
   return {

@@ -157,6 +157,8 @@ export interface FoundColumn {
   readonly hasNoNull: boolean;
   /** True if the files store numbers of several types, which are converted to `type` file by file. */
   readonly isWidened?: boolean;
+  /** True if it is a partition column of a stream, and only some Parquet files of the batch store it. */
+  readonly isPartial?: boolean;
 }
 
 /** Returns a list of files for a table function. Escapes what the engine would take for a pattern. */
