@@ -11,6 +11,11 @@ export function versionKey({ bytes, modifiedMs, tag = "" }: FileVersion): string
   return `${bytes}:${modifiedMs}:${tag}`;
 }
 
+/** Returns the size of the file in a {@link versionKey}. */
+export function bytesOfKey(key: string): number {
+  return Number.parseInt(key, 10);
+}
+
 /** Returns an ETag without its quotes and without the mark of weak tags, which listings and proxies add or omit. */
 export function tagOf(etag: string | undefined): string | undefined {
   return etag?.replace(/^W\//, "").replaceAll(/"|&#34;/g, "") || undefined;

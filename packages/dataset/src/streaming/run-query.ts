@@ -178,7 +178,8 @@ class RunningQuery {
     const opened = await openSinks(sinks, { ...query, expectedBatches: log.end?.outputBatches ?? [] }, this.#options);
     this.#batches.skippedCount += opened.skippedCount;
     this.#batches.outputBatches = opened.outputBatches;
-    for (const { source, records } of sources) await source.open?.(records, outputs);
+    for (const [index, { source, records }] of sources.entries())
+      await source.open?.(records, outputs, log.started(log.startedBatch)?.offsets[index] ?? undefined);
     if (this.#options.checkpoint !== undefined) await storePlaces(this.#options.checkpoint, sources);
     await this.#batches.forgetFinished();
     await this.#trigger()?.open?.();

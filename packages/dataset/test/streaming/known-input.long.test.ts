@@ -51,7 +51,7 @@ test.each(["disk", "bucket"])("an append under a reused name is read once, even 
     expect(await run(folder, filesOf(input))).toEqual([id]);
   }
   expect(await run(folder, filesOf(input))).toEqual([]);
-  expect(await readdir(`${folder}/checkpoint/sources/0`)).toHaveLength(1);
+  expect(await readdir(`${folder}/checkpoint/sources/0`)).toEqual([expect.any(String), "removed.2"]);
 });
 
 test("a repeated batch does not take a later append for its own file", async () => {
@@ -205,4 +205,134 @@ test("an unchanged object is not requested again, although only its listing has 
   store.fail = ({ key }) => void requested.push(key);
   expect(await run(folder, filesOf(input))).toEqual([]);
   expect(requested).not.toContain(name);
+});
+
+test("a Parquet batch that mixes layouts has the values of directories and of files", async () => {
+  const input = `${await newFolder(directory)}/in`;
+  const Sale = struct({ id: t.int, day: t.int.nullable(), town: t.string.nullable() });
+  const rows = [0, 1, 2].map((id) => ({ id, day: id + 10, town: `town ${id}` }));
+  const writer = (id: number) => tutti.createDataFrame(rows.slice(id, id + 1), Sale).write.mode("append");
+  const read = async (options = {}) =>
+    new Set((await runOnce(stream(tutti).schema(Sale).parquet(input, options))).rows);
+  await writer(0).partitionBy("town").parquet(input);
+  await writer(1).parquet(`${input}/town=other`);
+  for (const mergeSchema of [true, false]) expect(await read({ mergeSchema })).toEqual(new Set(rows.slice(0, 2)));
+  await writer(2).partitionBy("day").parquet(input);
+  expect(await read()).toEqual(new Set(rows));
+});
+
+test.each(["parquet", "csv", "json"] as const)("a declared string partition keeps its spaces: %s", async (format) => {
+  const input = `${await newFolder(directory)}/in`;
+  const Keys = struct({ id: t.int, code: t.string, day: t.string });
+  const rows = [{ id: 1, code: "1 ", day: " 2024-03-04" }];
+  await tutti.createDataFrame(rows, Keys).write.mode("append").partitionBy("code", "day")[format](input);
+  expect(await tutti.read.schema(Keys)[format](input).collect()).toEqual(rows);
+  expect((await runOnce(stream(tutti).schema(Keys)[format](input))).rows).toEqual(rows);
+});
+
+/** Returns a folder whose stream has read one file in each of its runs. */
+async function afterRuns(count: number): Promise<string> {
+  const folder = await newFolder(directory);
+  for (let id = 0; id < count; id += 1) {
+    await deliver(`${folder}/in/${id}.json`, [{ id }]);
+    await run(folder);
+  }
+  return folder;
+}
+
+test.each(["sources", "sources/0/1.1"])("each run fails if the checkpoint lacks its last files: %s", async (name) => {
+  const folder = await afterRuns(1);
+  await deliver(`${folder}/in/1.json`, [{ id: 1 }]);
+  await interrupt(folder);
+  await rm(`${folder}/checkpoint/${name}`, { recursive: true });
+  for (let count = 0; count < 2; count += 1) await expect(run(folder)).rejects.toThrow("lacks the records of");
+});
+
+test("a lost record of earlier files causes a warning, and a forgotten one does not", async () => {
+  const folder = await afterRuns(3);
+  await rm(`${folder}/in/1.json`);
+  for (let count = 0; count < 2; count += 1) expect(await run(folder)).toEqual([]);
+  await rm(`${folder}/checkpoint/sources/0/0.1`);
+  expect(await run(folder)).toEqual([0, expect.stringContaining("lacks the records of")]);
+  expect(await run(folder)).toEqual([]);
+});
+
+test("records that an earlier release has forgotten cause no warning", async () => {
+  const folder = await afterRuns(2);
+  await keepOnlyPaths(folder);
+  for (const name of ["in/0.json", "checkpoint/sources/0/0.1"]) await rm(`${folder}/${name}`);
+  for (let count = 0; count < 2; count += 1) expect(await run(folder)).toEqual([]);
+});
+
+test("an empty or truncated file of a checkpoint is named as damaged", async () => {
+  const folder = await afterRuns(1);
+  for (const name of ["sources/0/0.1", "commits/0", "offsets/0", "metadata", "places"]) {
+    const file = `${folder}/checkpoint/${name}`;
+    const content = await readFile(file);
+    for (const length of [0, 8]) {
+      await writeFile(file, content.subarray(0, length));
+      await expect(run(folder)).rejects.toThrow(`${file} is empty or damaged`);
+    }
+    await writeFile(file, content);
+  }
+});
+
+test("a checkpoint without its metadata says so, and does not blame the output", async () => {
+  const folder = await newFolder(directory);
+  const own = createContext({ settings: { "spark.sql.warehouse.dir": `${folder}/warehouse` } });
+  onTestFinished(() => own.close());
+  const options = { checkpoint: `${folder}/checkpoint` };
+  const copy = () => collectWarnings(() => runOnce(filesOf(`${folder}/in`, own), options, { table: "ids" }));
+  await deliver(`${folder}/in/1.json`, [{ id: 1 }]);
+  await copy();
+  await rm(`${folder}/checkpoint/metadata`);
+  expect(await copy()).toEqual([expect.stringContaining("metadata is missing")]);
+  expect(await copy()).toEqual([]);
+});
+
+test("a removed name is read again, with a warning if its content is the same", async () => {
+  const folder = await afterRuns(2);
+  const strict = createContext({ failOnWarnings: ["TUTTI_REPEATED_DATA"] });
+  onTestFinished(() => strict.close());
+  for (const id of [0, 1]) {
+    await rm(`${folder}/in/${id}.json`);
+    expect(await run(folder)).toEqual([]);
+  }
+  await deliver(`${folder}/in/1.json`, [{ id: 2 }]);
+  expect(await run(folder)).toEqual([2]);
+  await deliver(`${folder}/in/0.json`, [{ id: 0 }]);
+  await expect(run(folder, filesOf(`${folder}/in`, strict))).rejects.toMatchObject({ code: "warning-as-error" });
+  expect(await run(folder)).toEqual([0, expect.stringContaining("0.json has returned unchanged")]);
+});
+
+test("an archived append that replaces a later one causes a warning", async () => {
+  const folder = await newFolder(directory);
+  await rm(`${folder}/in`, { recursive: true });
+  for (const archive of ["first", "second"]) {
+    await append(1).json(`${folder}/in`);
+    expect(await run(folder)).toEqual([1]);
+    await rename(`${folder}/in`, `${folder}/${archive}`);
+  }
+  await rename(`${folder}/first`, `${folder}/in`);
+  expect(await run(folder)).toEqual([1, expect.stringContaining("has returned unchanged")]);
+});
+
+test("each poll samples at most 100 files of an earlier release, and compares the sizes of the others", async () => {
+  const folder = await newFolder(directory);
+  for (let id = 100; id < 202; id += 1) await writeFile(`${folder}/in/${id}.txt`, "a");
+  const lines = stream(tutti).text(`${folder}/in`);
+  await run(folder, lines);
+  await keepOnlyPaths(folder);
+  const unsampled = async (): Promise<string[]> => {
+    const records = `${folder}/checkpoint/sources/0`;
+    const text = await readFile(`${records}/${(await readdir(records))[0]}`, "utf8");
+    const { files } = JSON.parse(text) as { files: { path: string }[] };
+    return files.filter((file) => !("content" in file)).map(({ path }) => path);
+  };
+  expect(await run(folder, lines)).toEqual([]);
+  const [changed = "", ...others] = await unsampled();
+  expect(others).toHaveLength(1);
+  await appendFile(changed, "b");
+  expect(await run(folder, lines)).toEqual([expect.stringContaining(`${changed} has changed`)]);
+  expect(await unsampled()).toEqual([changed]);
 });

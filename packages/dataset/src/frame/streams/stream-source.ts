@@ -23,9 +23,9 @@ export interface StreamSource<Offset = unknown> {
   prepare?(): Promise<void>;
   /**
    * Called once, before the first batch. `records` is a directory in the checkpoint, for notes of the source. `outputs` are the locations
-   * that the query writes to.
+   * that the query writes to. `lastOffset` ends the last batch that an earlier run has started; undefined: there is none.
    */
-  open?(records: string | undefined, outputs?: readonly string[]): Promise<void>;
+  open?(records: string | undefined, outputs?: readonly string[], lastOffset?: Offset): Promise<void>;
   /**
    * Returns the end of the next batch. The batch starts after the given offset; undefined: at the beginning. If there
    * are no new rows, returns undefined.

@@ -1,3 +1,4 @@
+import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { FileAccess } from "../../files/file-access.ts";
 import { entryName, locate, type Location } from "../../files/location.ts";
@@ -7,6 +8,7 @@ import { readWhole } from "../../files/read-file.ts";
 import { shorten } from "../../base/shorten.ts";
 import { syncTree } from "../../files/sync-files.ts";
 import type { StoredLayouts } from "../state/state-layout.ts";
+import { parseCheckpointFile } from "./checkpoint-file.ts";
 import type { CheckpointLease } from "./checkpoint-lease.ts";
 import type { StoredState } from "../state/state-files.ts";
 
@@ -84,6 +86,8 @@ export function memoryBatchLog(): BatchLog {
 /** Description of the query that owns a checkpoint. */
 export interface CheckpointOwner {
   readonly id: string;
+  /** The last batch that outputs know under an earlier id, which was lost. undefined: this is the first id. */
+  readonly afterBatch?: number;
   /** The names of the sources. undefined: the checkpoint was created with version 1 or 2. */
   readonly sources?: readonly string[];
   /** In versions 1 and 2, describes the sources and the stateful operators. */
@@ -115,33 +119,23 @@ export async function openBatchLog(
     offsets: await openNumberedFiles(entryName(checkpoint, "offsets")),
     commits: await openNumberedFiles(entryName(checkpoint, "commits")),
   };
-  const read = async (name: string): Promise<string> => {
-    const [found = "", ...content] = (await readWhole(store.nameOf(name))).toString().split("\n");
-    if (readableVersions.includes(found)) return content.join("\n");
-    if (found.startsWith('{"id":'))
-      throw new DatasetError(
-        "unreadable",
-        `the checkpoint ${checkpoint} was written by Spark, and only Spark can continue it; use another directory`,
-      );
-    throw new DatasetError(
-      "unreadable",
-      `checkpoint file ${name} has the unsupported version ${shorten(found)}; this release reads ${readableVersions.join(", ")}`,
-    );
-  };
-  if (await store.files.create(nameOf("metadata"), `${version}\n${JSON.stringify(owner)}\n`))
-    await syncTree(checkpoint, entryName(checkpoint, ".."));
-  const stored = JSON.parse(await read(nameOf("metadata"))) as CheckpointOwner;
+  const read = (...parts: readonly (string | number)[]): Promise<unknown> =>
+    readVersioned(store.nameOf(nameOf(...parts)), checkpoint);
   const batches = await batchesIn(store.files, nameOf("offsets"));
-  const starts = new Map<number, BatchStart>();
-  for (const batch of batches.slice(-2)) {
-    starts.set(batch, JSON.parse(await read(nameOf("offsets", batch))) as BatchStart);
-  }
   let finished = (await batchesIn(store.files, nameOf("commits"))).at(-1) ?? -1;
-  const lastEnd =
-    finished === -1 ? undefined : (JSON.parse(await read(nameOf("commits", finished))) as Partial<BatchEnd>);
+  const isLost = batches.length > 0 && (await store.files.look(nameOf("metadata"))) === undefined;
+  if (isLost) warnOfNewId(checkpoint, { isInterrupted: batches.at(-1) !== finished });
+  const created: CheckpointOwner = isLost ? { ...owner, afterBatch: finished } : owner;
+  if (await store.files.create(nameOf("metadata"), `${version}\n${JSON.stringify(created)}\n`))
+    await syncTree(checkpoint, entryName(checkpoint, ".."));
+  const stored = (await read("metadata")) as CheckpointOwner;
+  const starts = new Map<number, BatchStart>();
+  for (const batch of batches.slice(-2)) starts.set(batch, (await read("offsets", batch)) as BatchStart);
+  const lastEnd = finished === -1 ? undefined : ((await read("commits", finished)) as Partial<BatchEnd>);
   let end: BatchEnd | undefined = lastEnd && {
     ...lastEnd,
     layouts: lastEnd.layouts,
+    outputBatches: stored.afterBatch === finished ? undefined : lastEnd.outputBatches,
     watermarksMs: lastEnd.watermarksMs ?? [],
     state: lastEnd.state ?? (await wholeState(store, finished)),
   };
@@ -179,6 +173,29 @@ export async function openBatchLog(
       await Promise.all(Object.values(folders).map((folder) => folder.remove(batch - keptBatches)));
     },
   };
+}
+
+/** Reads a file that has its version in the first line, followed by JSON. */
+async function readVersioned(name: string, checkpoint: string): Promise<unknown> {
+  const [found = "", ...content] = (await readWhole(name)).toString().split("\n");
+  if (found === "" || readableVersions.includes(found)) return parseCheckpointFile(name, content.join("\n"));
+  if (found.startsWith('{"id":'))
+    throw new DatasetError(
+      "unreadable",
+      `the checkpoint ${checkpoint} was written by Spark, and only Spark can continue it; use another directory`,
+    );
+  throw new DatasetError(
+    "unreadable",
+    `checkpoint file ${name} has the unsupported version ${shorten(found)}; this release reads ${readableVersions.join(", ")}`,
+  );
+}
+
+function warnOfNewId(checkpoint: string, { isInterrupted }: { readonly isInterrupted: boolean }): void {
+  const effect = isInterrupted ? " and may get its interrupted batch twice" : "";
+  warnOnce(
+    isInterrupted ? "TUTTI_REPEATED_DATA" : "TUTTI_OPERATION",
+    `checkpoint file ${entryName(checkpoint, "metadata")} is missing, so the stream gets a new id; outputs take it for another stream${effect}`,
+  );
 }
 
 /** Finds the state that version 1 wrote after a batch. */

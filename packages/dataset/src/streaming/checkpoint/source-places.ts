@@ -2,10 +2,10 @@
 import path from "node:path";
 import { entryName } from "../../files/location.ts";
 import { missingAmong } from "../../files/missing-files.ts";
-import { readWhole } from "../../files/read-file.ts";
 import { createDurably } from "../../files/sync-files.ts";
 import { fileLocation } from "../file-location.ts";
 import type { StreamLeaf } from "../stream-leaves.ts";
+import { readCheckpointFile } from "./checkpoint-file.ts";
 
 /** Returns the name of a source, with its path relative to the checkpoint. undefined: the name has no path. */
 export function placeOf({ name, path: own }: StreamLeaf, checkpoint: string): string | undefined {
@@ -16,7 +16,7 @@ export function placeOf({ name, path: own }: StreamLeaf, checkpoint: string): st
 /** Returns the stored result of {@link placeOf} for each source. Empty: the checkpoint has none yet. */
 export async function readPlaces(checkpoint: string): Promise<readonly (string | null)[]> {
   const name = entryName(checkpoint, "places");
-  return (await missingAmong([name])).length > 0 ? [] : (JSON.parse(String(await readWhole(name))) as string[]);
+  return (await missingAmong([name])).length > 0 ? [] : ((await readCheckpointFile(name)) as string[]);
 }
 
 /** Call it after the sources are open, because their records can follow a move only after their upgrade. */

@@ -3,6 +3,7 @@ import { DatasetError } from "../../base/dataset-error.ts";
 import { shorten } from "../../base/shorten.ts";
 import type { StreamOptions } from "../../frame/streams/stream-query.ts";
 import type { StreamSink, SinkQuery } from "../../frame/streams/stream-sink.ts";
+import { checkpointRemedy } from "../checkpoint/checkpoint-file.ts";
 
 export interface OpenSinks {
   /** How many numbers new batches must skip. */
@@ -39,7 +40,7 @@ export async function openSinks(
       if (batch < expected && (mode !== "complete" || index > 0))
         warnOnce(
           "TUTTI_DROPPED_DATA",
-          `${output} lacks the rows of batches ${batch + 1} to ${expected}, which this stream has written; unless you have moved them, restore the checkpoint together with the output, or start again with a new checkpoint and output`,
+          `${output} lacks the rows of batches ${batch + 1} to ${expected}, which this stream has written; unless you have moved them, ${checkpointRemedy}`,
         );
     };
     const reportOtherQuery = (output: string = sink.location ?? "the sink"): void => {

@@ -3,11 +3,11 @@ import { crc32 } from "node:zlib";
 import { inParallel, warnOnce, type WarningCode } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { FileVersion } from "../../files/file-access.ts";
-import { versionKey } from "../../files/file-version.ts";
+import { bytesOfKey, versionKey } from "../../files/file-version.ts";
 import type { FoundFile } from "../../files/find-files.ts";
 import { isRemote, locate } from "../../files/location.ts";
 import { identifyWrites } from "../../files/write-markers.ts";
-import { contentOf, isSameContent, statusTimeMs } from "../../files/file-content.ts";
+import { contentOf, isSameContent, statusTimeMs, type FileContent } from "../../files/file-content.ts";
 import type { FileUpdates, KnownFile } from "./found-files.ts";
 
 /** The files of a listing by their paths. */
@@ -35,8 +35,14 @@ export function isLaterWrite(known: KnownFile, { writeId, version }: KnownFile):
   return version !== known.version || [known.writeId, writeId].every((id) => id?.startsWith(ambiguous) === false);
 }
 
-/** Warns of files that have changed after they were read. They get no update, so that the next run warns again. */
-export async function checkReadFiles(files: readonly KnownFile[], listed: ListedFiles): Promise<FileUpdates> {
+/**
+ * Warns of files that have changed after they were read. They get no update, so that the next run warns again. The `deferred` files
+ * are not opened: they get only what the listing says.
+ */
+export async function checkReadFiles(
+  files: readonly KnownFile[],
+  { listed, deferred }: { readonly listed: ListedFiles; readonly deferred: ReadonlySet<KnownFile> },
+): Promise<FileUpdates> {
   const updates = new Map<KnownFile, KnownFile>();
   const changed: string[] = [];
   const uncertain: string[] = [];
@@ -46,7 +52,13 @@ export async function checkReadFiles(files: readonly KnownFile[], listed: Listed
     const file = listed.get(path);
     if (file === undefined || isLaterWrite(known, file)) return;
     const { bytes, version, writeId = known.writeId } = file;
-    if (old !== undefined && old.bytes !== bytes) return void changed.push(path);
+    if (known.version !== undefined && bytesOfKey(known.version) !== bytes) return void changed.push(path);
+    const accept = (content: FileContent | undefined): void => {
+      if (known.version === undefined && writeId !== undefined) uncertain.push(path);
+      updates.set(known, { path, version, writeId, ...(content && { content }) });
+    };
+    if (deferred.has(known))
+      return version === known.version && writeId === known.writeId ? undefined : accept(undefined);
     if (old !== undefined && version === known.version && old.statusMs === (await statusTimeMs(path))) {
       if (writeId !== known.writeId) updates.set(known, { ...known, writeId });
       return;
@@ -59,8 +71,7 @@ export async function checkReadFiles(files: readonly KnownFile[], listed: Listed
     });
     if (content === undefined) return;
     if (old !== undefined && !isSameContent(old, content)) return void changed.push(path);
-    if (known.version === undefined && writeId !== undefined) uncertain.push(path);
-    updates.set(known, { path, version, writeId, content });
+    accept(content);
   });
   warnOf(
     changed,
@@ -101,7 +112,8 @@ async function describe(known: KnownFile, listed: ListedFiles): Promise<KnownFil
   return content === undefined ? null : { path, version, writeId, content };
 }
 
-function warnOf(paths: readonly string[], problem: string, code: WarningCode = "TUTTI_DROPPED_DATA"): void {
+/** Raises one warning for all files with a problem. */
+export function warnOf(paths: readonly string[], problem: string, code: WarningCode = "TUTTI_DROPPED_DATA"): void {
   const [first, ...others] = paths.toSorted().slice(0, shownPathsMax);
   if (first === undefined) return;
   const more = paths.length > shownPathsMax ? ` and ${paths.length - shownPathsMax} more` : "";

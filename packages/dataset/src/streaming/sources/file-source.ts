@@ -5,9 +5,10 @@ import { findFiles, findRoot, type FoundFile } from "../../files/find-files.ts";
 import { isRemote, locate } from "../../files/location.ts";
 import { fileLocation, isWithin } from "../file-location.ts";
 import type { StreamSource } from "../../frame/streams/stream-source.ts";
-import { checkReadFiles, describeBatch, isLaterWrite, knownFileOf, type ListedFiles } from "./file-changes.ts";
+import { checkReadFiles, describeBatch, isLaterWrite, knownFileOf, warnOf, type ListedFiles } from "./file-changes.ts";
 import { FoundFiles, type KnownFile } from "./found-files.ts";
 import { readFiles, skipMissing, type FileReading } from "./read-files.ts";
+import { RemovedFiles } from "./removed-files.ts";
 
 /** The number of files that have been read. Files have positions in the order in which they were found. */
 type FileOffset = number;
@@ -29,6 +30,9 @@ const defaultLimits = { files: 1_000, bytes: 256 * 1024 * 1024 } as const;
 /** How often the source looks for new files. It waits longer if listing them takes more than a fifth of the time. */
 const lookMs = 500;
 
+/** Maximum number of files of an earlier release that get a checksum in one poll. New files wait for them. */
+const sampledFilesMax = 100;
+
 /**
  * Reads new files of a directory. A file must be complete when it appears, so move it there after writing. Changes of a known
  * file cause a warning, unless a later append has reused its name. The source remembers a file until it finds it removed.
@@ -36,6 +40,7 @@ const lookMs = 500;
 export function fileSource(parts: FileSourceParts): StreamSource<FileOffset> {
   const { path, filesPerBatch, bytesPerBatch, isRaw = false, isTable = false } = parts;
   const found = new FoundFiles(path, { isTable });
+  const removed = new RemovedFiles(baseOf(path));
   let lastListed: ListedFiles = new Map();
   /** The entry of the listing with which this run has last compared each file. */
   const checked = new WeakMap<KnownFile, KnownFile | undefined>();
@@ -81,13 +86,21 @@ export function fileSource(parts: FileSourceParts): StreamSource<FileOffset> {
     if (listed === undefined) return;
     const present = withoutOutputs(listed);
     lastListed = new Map(present.map((file) => [file.path, { ...knownFileOf(file), bytes: file.bytes }]));
-    await found.forgetRemoved(forgotten, (name) => lastListed.has(name));
+    const gone = await found.findRemoved(forgotten, (name) => lastListed.has(name));
+    await removed.add(gone);
+    await found.forget(gone);
     const touched = found
       .slice(0, forgotten)
       .filter((file) => !isListedAlike(checked.get(file), lastListed.get(file.path)));
-    await found.update(await checkReadFiles(touched, lastListed));
-    for (const file of touched) checked.set(file, lastListed.get(file.path));
+    const deferred = new Set(touched.filter(({ content }) => content === undefined).slice(sampledFilesMax));
+    await found.update(await checkReadFiles(touched, { listed: lastListed, deferred }));
+    for (const file of touched) if (!deferred.has(file)) checked.set(file, lastListed.get(file.path));
     const news = present.filter((file) => isNew(knownFileOf(file)));
+    warnOf(
+      await removed.returnedAmong(news.flatMap((file) => lastListed.get(file.path) ?? [])),
+      "has returned unchanged after the stream read it and found it missing, so its rows are read again; if that is intended, use a new name",
+      "TUTTI_REPEATED_DATA",
+    );
     await found.add(news.sort((left, right) => left.modifiedMs - right.modifiedMs).map(knownFileOf));
     listingMs = performance.now() - startedMs;
   };
@@ -103,9 +116,10 @@ export function fileSource(parts: FileSourceParts): StreamSource<FileOffset> {
   return {
     isReplayable: true,
     location: fileLocation(path),
-    async open(records, outputs = []) {
+    async open(records, outputs = [], lastOffset = 0) {
       ownOutputs = outputs;
-      await found.open(records);
+      await found.open(records, lastOffset);
+      await removed.open(records);
     },
     async latest(after = 0) {
       if (!isFrozen && (found.count <= after || !hasLooked)) await look();

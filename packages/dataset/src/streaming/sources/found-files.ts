@@ -1,9 +1,10 @@
+import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { entryName, locate } from "../../files/location.ts";
 import { missingAmong } from "../../files/missing-files.ts";
-import { readWhole } from "../../files/read-file.ts";
 import { syncDirectory } from "../../files/sync-files.ts";
 import type { FileContent } from "../../files/file-content.ts";
+import { checkpointRemedy, readCheckpointFile } from "../checkpoint/checkpoint-file.ts";
 import { movedName, nameInTable } from "./moved-name.ts";
 
 /** A file that a stream has found. Checkpoints store it. */
@@ -13,7 +14,7 @@ export interface KnownFile {
   readonly version?: string | undefined;
   /** The append that wrote the file. undefined: it has no marker. */
   readonly writeId?: string | undefined;
-  /** undefined: the file has not been read, or comes from a record of format 1. */
+  /** undefined: the file has not been read, or comes from a record of format 1 and is not sampled yet. */
   readonly content?: FileContent;
 }
 
@@ -25,11 +26,15 @@ interface FileGroup {
   readonly first: number;
   /** Grows with each update. The record with the highest revision counts. */
   readonly revision: number;
+  /** The position at which the previous record ends. It tells forgotten records from lost ones. undefined: `first`. */
+  readonly previousEnd?: number | undefined;
   readonly files: readonly (KnownFile | null)[];
 }
 
 /** Format 1 is a list of paths. Format 2 also has the path of their source, so that they can follow it when it moves. */
-type StoredGroup = (string | null)[] | (Pick<FileGroup, "files"> & { readonly format: 2; readonly source: string });
+type StoredGroup =
+  | (string | null)[]
+  | (Pick<FileGroup, "files" | "previousEnd"> & { readonly format: 2; readonly source: string });
 
 /** Maximum number of files in a record, which is written again when one of them is read or removed. */
 const groupFilesMax = 1_000;
@@ -50,7 +55,8 @@ export class FoundFiles {
     this.#isTable = isTable;
   }
 
-  async open(records: string | undefined): Promise<void> {
+  /** `startedCount`: the number of files in the batches of earlier runs. */
+  async open(records: string | undefined, startedCount: number): Promise<void> {
     this.#records = records;
     if (records === undefined) return;
     const { files, path } = locate(records);
@@ -65,6 +71,9 @@ export class FoundFiles {
       if (this.#groups.has(group.first)) await this.#remove(group);
       else await this.#load(group);
     }
+    // New files would get positions that count as read.
+    if (this.count < startedCount)
+      throw new DatasetError("unreadable", `${this.#lossUpTo(startedCount)}; ${checkpointRemedy}`);
   }
 
   /** Returns the latest file with a path. */
@@ -90,16 +99,29 @@ export class FoundFiles {
     }
   }
 
-  /** Forgets the files before a position that are removed or superseded, so that their names can be delivered again. */
-  async forgetRemoved(end: number, isListed: (path: string) => boolean): Promise<void> {
+  /** Returns the files before a position that are removed or superseded. */
+  async findRemoved(end: number, isListed: (path: string) => boolean): Promise<readonly KnownFile[]> {
     const files = this.slice(0, end);
     // A file can leave the listing for a while without being removed, if a glob's other matches change.
     const missing = new Set(await missingAmong(files.map(({ path }) => path).filter((path) => !isListed(path))));
-    const gone = files.filter((file) => missing.has(file.path) || this.get(file.path) !== file);
+    return files.filter((file) => missing.has(file.path) || this.get(file.path) !== file);
+  }
+
+  /** Forgets files, so that their names can be delivered again, and removes the records that have no others. */
+  async forget(gone: readonly KnownFile[]): Promise<void> {
     await this.update(new Map(gone.map((file) => [file, null])));
-    for (const group of this.#groups.values()) {
-      // The last record has the number of all files.
-      if (group.first + group.files.length === this.count || group.files.some((file) => file !== null)) continue;
+    // The last record has the number of all files.
+    const { needed = [], empty = [] } = Object.groupBy(this.#groups.values(), ({ first, files }) =>
+      first + files.length === this.count || files.some((file) => file !== null) ? "needed" : "empty",
+    );
+    // Gaps are recorded first, so that a crash leaves none that looks like a loss.
+    let previousEnd = 0;
+    for (const group of needed) {
+      if ((group.previousEnd ?? group.first) !== previousEnd)
+        await this.#replace({ ...group, previousEnd }, group.files);
+      previousEnd = group.first + group.files.length;
+    }
+    for (const group of empty) {
       this.#groups.delete(group.first);
       await this.#remove(group);
     }
@@ -125,7 +147,7 @@ export class FoundFiles {
   }
 
   async #replace(old: FileGroup, files: FileGroup["files"]): Promise<void> {
-    const group = { first: old.first, revision: old.revision + 1, files };
+    const group = { ...old, revision: old.revision + 1, files };
     await this.#write(group);
     this.#groups.set(group.first, group);
     await this.#remove(old);
@@ -134,21 +156,30 @@ export class FoundFiles {
   /** Appends the files of a group's record, and upgrades the record. */
   async #load(group: FileGroup): Promise<void> {
     const [name, to] = [this.#nameOf(group), this.#source];
-    const stored = JSON.parse(String(await readWhole(name))) as StoredGroup;
+    const stored = (await readCheckpointFile(name)) as StoredGroup;
     if (Array.isArray(stored)) {
       const files = stored.map((path) =>
         path === null ? null : { path: this.#isTable ? nameInTable(path, to) : path },
       );
-      this.#append({ ...group, files });
-      return await this.#replace(group, files);
+      const upgraded = { ...group, previousEnd: this.count, files };
+      this.#append(upgraded);
+      return await this.#replace(upgraded, files);
     }
     if (stored.format !== 2)
       throw new DatasetError("unreadable", `checkpoint file ${name} has an unknown format; upgrade Tutti`);
+    const { previousEnd = group.first } = stored;
+    if (this.count < previousEnd)
+      warnOnce("TUTTI_REPEATED_DATA", `${this.#lossUpTo(previousEnd)}; it reads those that still exist again`);
     const move = { from: stored.source, to };
     this.#append({
       ...group,
+      previousEnd,
       files: stored.files.map((file) => file && { ...file, path: movedName(file.path, move) }),
     });
+  }
+
+  #lossUpTo(end: number): string {
+    return `checkpoint directory ${this.#records} lacks the records of files ${this.count} to ${end - 1}, so the stream cannot tell which files of ${this.#source} it has read`;
   }
 
   #nameOf({ first, revision }: FileGroup): string {
@@ -159,7 +190,7 @@ export class FoundFiles {
   async #write(group: FileGroup): Promise<boolean> {
     if (this.#records === undefined) return true;
     const { files, path } = locate(this.#nameOf(group));
-    const stored: StoredGroup = { format: 2, source: this.#source, files: group.files };
+    const stored: StoredGroup = { format: 2, source: this.#source, previousEnd: group.previousEnd, files: group.files };
     const isNew = await files.create(path, JSON.stringify(stored));
     await syncDirectory(this.#records);
     return isNew;

@@ -4,7 +4,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { entryName, locate } from "../../files/location.ts";
-import { readWhole } from "../../files/read-file.ts";
+import { readCheckpointFile } from "../checkpoint/checkpoint-file.ts";
 import { syncDirectory } from "../../files/sync-files.ts";
 import { fileLocation } from "../file-location.ts";
 import type { StreamSource } from "../../frame/streams/stream-source.ts";
@@ -133,7 +133,7 @@ export function tailSource(
       const lines =
         batchLines?.record === record
           ? batchLines.lines
-          : (JSON.parse(String(await readWhole(entryName(records ?? "", record)))) as BatchLines);
+          : ((await readCheckpointFile(entryName(records ?? "", record))) as BatchLines);
       return lines
         .flatMap(([log, text]) => decodeLines(Buffer.from(text, "latin1"), log))
         .flatMap((one) => {
