@@ -61,7 +61,7 @@ export async function openSharedDirectory(parent?: string): Promise<FragmentDire
 }
 
 /** Returns a new name for a temporary directory of this process. */
-export function temporaryName(parent: string = tmpdir()): string {
+function temporaryName(parent: string = tmpdir()): string {
   return path.resolve(parent, `${fragmentPrefix(process.pid)}${randomUUID()}`);
 }
 
