@@ -47,5 +47,5 @@ jobs:
       - name: Run the quick tests of all packages
         if: ${{ !cancelled() }}
         run: >-
-          node node_modules/vitest/vitest.mjs run --project=stdx --project=link --project=lz4 --project=testkit --project=consensus
+          node node_modules/vitest/vitest.mjs run --project=stdx --project=link --project=testkit --project=consensus
           --project=coord --project=topics --project=runtime --project=dataset --project=connectors
