@@ -62,6 +62,32 @@ export function requireNodeVersion({ name, engines }: EngineManifest): Plugin {
   };
 }
 
+/**
+ * Keeps the code of the main entry in few files, because Node.js takes about a millisecond to find and link each. esbuild makes a chunk for
+ * each set of entries and dynamic imports that share code. So this lets them all import the main entry, except those that match `separate`:
+ * the ones that threads load without it.
+ */
+export function joinChunks(separate: RegExp): Plugin {
+  const main = path.resolve("src/index.ts");
+  const namespace = "with-main";
+  return {
+    name: "join-chunks",
+    setup(build) {
+      build.onResolve({ filter: /\.ts$/ }, (given) => {
+        const file = path.resolve(given.resolveDir, given.path);
+        if (given.namespace === namespace || file === main) return { path: file, sideEffects: true };
+        const isEntry = given.kind === "entry-point" || given.kind === "dynamic-import";
+        if (!isEntry || separate.test(given.path)) return undefined;
+        return { path: path.relative(".", file), namespace };
+      });
+      build.onLoad({ filter: /./, namespace }, (entry) => ({
+        contents: `import "./src/index.ts"; export * from ${JSON.stringify(`./${entry.path}`)};`,
+        resolveDir: ".",
+      }));
+    },
+  };
+}
+
 /** The build of the JavaScript of a published package. scripts/release/build.mjs adds the declarations. */
 export function packageConfig({
   entry,

@@ -81,6 +81,8 @@ function checkMemory(bytes: number | undefined): void {
 
 /** Returns the engine's name of a zone. It knows offsets of whole hours only, under names such as `Etc/GMT-2` for `+02:00`. */
 export function timeZoneOf(given: string): string {
+  // The first use of Intl loads its data.
+  if (given === "UTC") return given;
   const offset = /^(?:UTC|GMT|UT)?([+-])(\d{1,2})(?::?(\d{2}))?$/.exec(given);
   if (offset !== null) {
     const [, sign, hours, minutes = "00"] = offset;

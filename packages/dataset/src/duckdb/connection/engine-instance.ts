@@ -9,15 +9,12 @@ import { reserveDirectory, sweepOnce, type ReservedDirectory } from "../../files
 import { localFiles } from "../../files/local-files.ts";
 import { sqlText } from "../../plan/functions/sql-type.ts";
 import { dialectSettings } from "../dialect/stable-dialect.ts";
-import { temporalCastMacros } from "../dialect/temporal-casts.ts";
-import { macros } from "../functions/macros.ts";
-import { stableMathMacros } from "../functions/stable-math.ts";
 import type { EngineLimits, TaskOptions } from "../stages/engine-options.ts";
 import { keepByteOrderMarks } from "../values/keep-byte-order-marks.ts";
 import { EngineConnection } from "./engine-connection.ts";
 import { fromEngine } from "./engine-error.ts";
 import { JsRegistry } from "./js-registry.ts";
-import { PreparedQueries } from "./prepared-queries.ts";
+import { MacroCatalog } from "./macro-catalog.ts";
 
 export interface ConnectOptions extends Partial<TaskOptions> {
   /** Aborting its signal ends the statement in flight, and rejects later ones. */
@@ -27,12 +24,12 @@ export interface ConnectOptions extends Partial<TaskOptions> {
 interface OpenedInstance {
   readonly database: DuckDBInstance;
   readonly registry: JsRegistry;
+  readonly macros: MacroCatalog;
 }
 
 interface IdleConnection {
   readonly timeZone: string;
   readonly native: DuckDBConnection;
-  readonly prepared: PreparedQueries;
 }
 
 const idleMax = 8;
@@ -52,17 +49,16 @@ class EngineInstance {
   }
 
   async connect({ timeZone = "UTC", scope = QueryScope.root() }: ConnectOptions): Promise<EngineConnection> {
-    const { database, registry } = await (this.#opening ??= runNative(() => this.#open()));
+    const { database, registry, macros } = await (this.#opening ??= runNative(() => this.#open()));
     if (this.#isClosed) throw contextClosed();
     const at = this.#idle.findLastIndex((one) => one.timeZone === timeZone);
     const [reused] = at < 0 ? [] : this.#idle.splice(at, 1);
     const native = reused?.native ?? (await runNative(() => openConnection(database, timeZone)));
-    const prepared = reused?.prepared ?? new PreparedQueries(native);
     const recycle = (): void => {
-      this.#idle.push({ timeZone, native, prepared });
+      this.#idle.push({ timeZone, native });
       if (this.#isClosed || this.#idle.length > idleMax) this.#idle.shift()?.native.closeSync();
     };
-    return new EngineConnection(native, { loans: registry.openLoans(), prepared, scope, recycle });
+    return new EngineConnection(native, { loans: registry.openLoans(), macros, scope, recycle });
   }
 
   async close(): Promise<void> {
@@ -93,12 +89,8 @@ class EngineInstance {
       autoload_known_extensions: "false",
     });
     const native = await database.connect();
-    (
-      await native.run(
-        ["SET GLOBAL TimeZone = 'UTC'", ...macros, ...stableMathMacros, ...temporalCastMacros].join(";\n"),
-      )
-    ).closeSync();
-    return { database, registry: new JsRegistry(native) };
+    (await native.run("SET GLOBAL TimeZone = 'UTC'")).closeSync();
+    return { database, registry: new JsRegistry(native), macros: new MacroCatalog((sql) => runAlone(database, sql)) };
   }
 }
 
@@ -116,6 +108,15 @@ function settingsOf({ memoryBytesMax, threads }: EngineLimits): Record<string, s
     // Returns freed memory to the system while a worker counts what its process holds.
     allocator_background_threads: String(!isMainThread),
   };
+}
+
+async function runAlone(database: DuckDBInstance, sql: string): Promise<void> {
+  const native = await database.connect();
+  try {
+    (await native.run(sql)).closeSync();
+  } finally {
+    native.closeSync();
+  }
 }
 
 async function openConnection(database: DuckDBInstance, timeZone: string): Promise<DuckDBConnection> {

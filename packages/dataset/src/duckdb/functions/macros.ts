@@ -1,9 +1,5 @@
-/**
- * SQL macros for functions of Spark that the engine lacks. Each instance creates them when it opens. Their names begin with
- * `tutti_`.
- */
+/** SQL macros for functions of Spark that the engine lacks. Their names begin with `tutti_`. */
 export const macros: readonly string[] = [
-  // Ordered, because a macro can use only earlier ones.
   // Milliseconds since 1970, or 0 for none.
   `create macro tutti_deadline() as coalesce(getvariable('tutti_deadline'), 0)::DOUBLE`,
   // For numbers from ten million on or below a thousandth. Below one, the engine's text has an exponent, or three zeros after

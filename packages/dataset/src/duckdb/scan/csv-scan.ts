@@ -109,8 +109,9 @@ function ambiguousColumns({ schema, options }: ScanNode, files: readonly CsvFile
   const ambiguous = new Set<string>();
   const isDecided = ["decimal", "thousands"].some((name) => options[name] !== undefined);
   if (schema !== undefined || options["inferSchema"] === false || isDecided) return ambiguous;
-  for (const { path, form } of files) {
+  for (const { path, form, mayHaveCommas } of files) {
     const isValue = (text: string): boolean => text !== "" && text !== options["nullValue"];
+    if (!mayHaveCommas) continue;
     const columns = form.names.map((_, index) =>
       form.rows.map(({ values }) => values[index]?.trim() ?? "").filter(isValue),
     );

@@ -18,7 +18,8 @@ export async function numberFiles(directory: string, fileBytesMax: number = Infi
     else await numberFiles(entry, fileBytesMax);
   }
   for (const slice of slices) for (const { name } of await localFiles.list(slice)) files.push(path.join(slice, name));
-  const moves = files.sort(new Intl.Collator("en", { numeric: true }).compare).map((from, index) => ({
+  if (files.length > 1) files.sort(new Intl.Collator("en", { numeric: true }).compare);
+  const moves = files.map((from, index) => ({
     from,
     to: path.join(directory, path.basename(from).replace(/^[^.]*/, partName(index))),
   }));

@@ -1,5 +1,4 @@
 import { connect, isIP, type OnReadOpts, type TcpNetConnectOpts } from "node:net";
-import { connect as connectTls } from "node:tls";
 import type { HttpStream } from "./http-client.ts";
 import { createReceivedBody, type ReceivedBody } from "./received-body.ts";
 import { createReceivedHead, type Head } from "./received-head.ts";
@@ -113,7 +112,7 @@ function openSocket({ protocol, hostname, port }: URL, onread: OnReadOpts) {
   const isSecure = protocol === "https:";
   const host = hostname.replaceAll(/^\[|\]$/g, "");
   const options: TcpNetConnectOpts = { host, port: Number(port || (isSecure ? 443 : 80)), onread, noDelay: true };
-  return isSecure ? connectTls({ ...options, ...(isIP(host) === 0 && { servername: host }) }) : connect(options);
+  return isSecure ? process.getBuiltinModule("node:tls").connect({ ...options, ...(isIP(host) === 0 && { servername: host }) }) : connect(options);
 }
 
 function requestText(url: URL, headers: Readonly<Record<string, string>>): string {

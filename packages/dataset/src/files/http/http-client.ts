@@ -1,5 +1,5 @@
-import { Agent as HttpAgent, request as httpRequest, type IncomingHttpHeaders, type IncomingMessage } from "node:http";
-import { Agent as HttpsAgent, request as httpsRequest } from "node:https";
+import type { Agent, IncomingHttpHeaders, IncomingMessage } from "node:http";
+import type { Agent as HttpsAgent } from "node:https";
 import { silentMsMax } from "./download-connection.ts";
 import { download } from "./http-download.ts";
 
@@ -7,10 +7,7 @@ import { download } from "./http-download.ts";
  * Requests over `node:http`. `fetch` would cut off files that it writes to HDFS, because data nodes send an unexpected
  * `100 Continue`.
  */
-const agents = {
-  "http:": new HttpAgent({ keepAlive: true }),
-  "https:": new HttpsAgent({ keepAlive: true }),
-};
+const agents: { [module: string]: Agent } = {};
 
 const redirectsMax = 5;
 
@@ -130,13 +127,13 @@ export function startUpload(url: URL, method: string): HttpUpload {
 }
 
 function openRequest(url: URL, { method, headers, isOnce, agent }: Omit<Sent, "body">) {
-  const { protocol } = url;
-  const isSecure = protocol === "https:";
-  const sendBy = isSecure ? httpsRequest : httpRequest;
-  const request = sendBy(url, {
+  const name = url.protocol === "https:" ? "node:https" : "node:http";
+  // An import of the modules for networks would slow the start of every program.
+  const client = process.getBuiltinModule(name);
+  const request = client.request(url, {
     method,
     headers,
-    agent: agent ?? (isOnce ? false : agents[isSecure ? "https:" : "http:"]),
+    agent: agent ?? (isOnce ? false : (agents[name] ??= new client.Agent({ keepAlive: true }))),
   });
   request.setTimeout(silentMsMax, () => request.destroy(new Error(`no response for ${silentMsMax} ms`)));
   const response = new Promise<IncomingMessage>((resolve, reject) => {

@@ -1,7 +1,6 @@
-import { request as httpRequest } from "node:http";
-import { Agent, request as httpsRequest, type RequestOptions } from "node:https";
+import type { Agent, RequestOptions } from "node:https";
 import type { Duplex } from "node:stream";
-import { connect, type ConnectionOptions } from "node:tls";
+import type { ConnectionOptions } from "node:tls";
 import { formatAddress } from "@tutti/stdx";
 import { silentMsMax } from "./download-connection.ts";
 
@@ -15,7 +14,8 @@ export interface SecureRoute {
 /** Creates an agent for HTTPS that tunnels through a proxy with `CONNECT`. Node.js 22.18 has none. */
 export function createSecureAgent({ authorities, proxyOf }: SecureRoute): Agent {
   const trust = authorities === undefined ? {} : { ca: [...authorities] };
-  const agent = new Agent({ keepAlive: true, ...trust });
+  const [https, { connect }] = [process.getBuiltinModule("node:https"), process.getBuiltinModule("node:tls")];
+  const agent = new https.Agent({ keepAlive: true, ...trust });
   const connectDirectly = agent.createConnection.bind(agent);
   agent.createConnection = (options, onSocket) => {
     const server = { host: options.host ?? "", port: Number(options.port) };
@@ -37,7 +37,7 @@ function openTunnel(
   return new Promise((resolve, reject) => {
     const user = Buffer.from(`${decodeURIComponent(proxy.username)}:${decodeURIComponent(proxy.password)}`);
     const login = proxy.username === "" ? {} : { "proxy-authorization": `Basic ${user.toString("base64")}` };
-    const send = proxy.protocol === "https:" ? httpsRequest : httpRequest;
+    const send = process.getBuiltinModule(proxy.protocol === "https:" ? "node:https" : "node:http").request;
     // The certificate of the proxy has its own name, not the one in the header.
     const servername = /[a-z]/i.test(proxy.hostname) && !proxy.hostname.startsWith("[") ? proxy.hostname : "";
     const headers = { host: target, ...login };

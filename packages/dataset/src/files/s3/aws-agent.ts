@@ -1,7 +1,6 @@
 import { readFile } from "node:fs/promises";
 import type { Agent } from "node:https";
 import { BlockList, isIP } from "node:net";
-import tls from "node:tls";
 import { warnOnce } from "@tutti/stdx";
 import { createSecureAgent } from "../http/secure-agent.ts";
 import { readEnvironment } from "../read-environment.ts";
@@ -33,7 +32,7 @@ function parseProxy(text: string | undefined): URL | undefined {
 
 async function readAuthorities(bundle: string): Promise<readonly string[] | undefined> {
   const text = await readFile(bundle, "utf8").catch(() => "");
-  if (text.includes("CERTIFICATE-----")) return [...tls.getCACertificates("default"), text];
+  if (text.includes("CERTIFICATE-----")) return [...process.getBuiltinModule("node:tls").getCACertificates("default"), text];
   warnOnce(
     "TUTTI_OPERATION",
     `AWS_CA_BUNDLE or ca_bundle must name a readable file of PEM certificates, got ${bundle}; it is not used`,

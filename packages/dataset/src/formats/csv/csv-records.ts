@@ -55,7 +55,21 @@ export function parseCsv({ text, isWhole }: CsvText, syntax: CsvSyntax): CsvReco
   let line = 1;
   let linesBefore = 0;
   let width = 0;
+  const plainLine = plainLineOf(syntax);
   for (let at = 0; at < text.length;) {
+    plainLine.lastIndex = at;
+    if (plainLine.test(text)) {
+      const lineEnd = text[plainLine.lastIndex - 2] === "\r" ? "\r\n" : "\n";
+      const end = plainLine.lastIndex - lineEnd.length;
+      const values: (string | undefined)[] = text.slice(at, end).split(syntax.separator);
+      for (let index = 0; (index = values.indexOf("", index)) >= 0;) values[index] = undefined;
+      records.push({ start: at, end, values, lineEnds: 0, isMisquoted: false, line, linesBefore, lineEnd });
+      at = plainLine.lastIndex;
+      width = values.length;
+      line += 1;
+      linesBefore += 1;
+      continue;
+    }
     if (syntax.comment !== "" && text.startsWith(syntax.comment, at)) {
       at = afterLine(text, at);
       line += 1;
@@ -89,6 +103,11 @@ export function parseCsv({ text, isWhole }: CsvText, syntax: CsvSyntax): CsvReco
   return records;
 }
 
+/** Matches a whole line without quotes and comments, which only needs to be split. */
+function plainLineOf({ quote, comment }: CsvSyntax): RegExp {
+  return new RegExp(`[^\\r\\n${(quote + comment).replaceAll(/\W/g, String.raw`\$&`)}]+\\r?\\n`, "y");
+}
+
 /** True if a record of several lines is rather a damaged line, followed by records of their own. */
 function hasStrayQuote(
   text: string,
@@ -111,7 +130,9 @@ function hasStrayQuote(
 function recordAt(text: string, start: number, syntax: CsvSyntax): BareRecord {
   const { quote, separator, comment, tolerance } = syntax;
   const values: (string | undefined)[] = [];
-  let [lineEnds, isMisquoted, hasBareQuote] = [0, false, false];
+  let lineEnds = 0;
+  let isMisquoted = false;
+  let hasBareQuote = false;
   for (let at = start; ; at += separator.length) {
     // As in the engine, one space may precede a quote, and a comment may follow the values of a row.
     const opening = text[at] === " " && separator !== " " ? at + 1 : at;

@@ -48,6 +48,7 @@ export function createTypeGuess(format: TextFormat): { add(text: string): void; 
     dates.push([hasZone(format.timestamp) ? "timestamp" : "timestampNtz", expressionOf(format.timestamp)]);
   let found: TextKind | undefined;
   let last: RegExp | undefined;
+  let lastKind: TextKind | undefined;
   const kindOf = (spaced: string): TextKind => {
     // Spaces around a number or a day mean nothing.
     const text = spaced.trim();
@@ -67,7 +68,8 @@ export function createTypeGuess(format: TextFormat): { add(text: string): void; 
     add(text) {
       // Most texts look like the one before.
       if (found === "string" || ((found === "long" || found === "double") && last?.test(text) === true)) return;
-      const kind = kindOf(text);
+      if (found === lastKind && dates.length === 0 && last?.test(text) === true && (found === "boolean" || startsWithDate(text))) return;
+      const kind = (lastKind = kindOf(text));
       if (found === undefined || found === kind) found = kind;
       else found = wider[[found, kind].sort().join(" ")] ?? "string";
     },

@@ -86,7 +86,10 @@ export function sniffCsv(source: CsvText, hints: CsvHints): CsvForm | CsvFault |
 function attemptsOn(source: CsvText, separator: string | undefined, hints: CsvHints): readonly Attempt[] {
   const isShort = source.text.length <= headChars;
   const head = isShort ? source : { text: source.text.slice(0, headChars), isWhole: false };
-  const tried = (separator === undefined ? separators : [separator]).map((one) => ({
+  // Of the separators that the text lacks, one stands for all. Without quotes, it would tell nothing that the first does not.
+  const absent = source.text.includes(hints.quote) ? separators.find((one) => !source.text.includes(one)) : undefined;
+  const possible = separators.filter((one, index) => index === 0 || one === absent || source.text.includes(one));
+  const tried = (separator === undefined ? possible : [separator]).map((one) => ({
     separator: one,
     records: parseCsv(head, { ...hints, separator: one }),
     isChosen: separator !== undefined,

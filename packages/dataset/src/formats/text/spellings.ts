@@ -21,10 +21,18 @@ const dates = [
 const weekday = String.raw`(?:mon|tue|wed|thu|fri|sat|sun)[a-z]*,? `;
 const time = String.raw`(?:,? |[T:])\d\d?:\d\d[\d:.,]*(?:\s?[a-z]{1,4}){0,2}(?: ?[+-][\d:]+)?`;
 
-const forms: readonly (readonly [Spelling, RegExp])[] = [
+type Form = Pick<RegExp, "test">;
+
+/** Compiles a large expression only for a string that begins like its matches, because that takes longer than a small query. */
+function after(start: RegExp, source: string, flags: string): Form {
+  let whole: RegExp | undefined;
+  return { test: (text) => start.test(text) && (whole ??= new RegExp(source, flags)).test(text) };
+}
+
+const forms: readonly (readonly [Spelling, Form])[] = [
   ["code", /^(?:0\d+|\+[\d ]{7,}|\d{16,})$/],
-  ["number", new RegExp(String.raw`^(?:${amount}|\(${amount}\))$`, "u")],
-  ["date", new RegExp(`^(?:${weekday})?(?:${dates.join("|")})(?:${time})?$`, "i")],
+  ["number", after(/^(?:[^a-z]|kr|zł)*\d/, String.raw`^(?:${amount}|\(${amount}\))$`, "u")],
+  ["date", after(/^(?:\d|[adfjmnostw][a-zä., /-]+\d)/i, `^(?:${weekday})?(?:${dates.join("|")})(?:${time})?$`, "i")],
   ["missing", /^(?:#?n[/.]?a\.?|nan|null|none|nil|missing|unknown|\\N|[-–—?.]+|#[a-z/0]+[!?])$/i],
   ["total", /^(?:(?:grand |sub)?totals?|sum|summe|gesamt):?$/i],
 ];

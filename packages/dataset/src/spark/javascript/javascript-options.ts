@@ -29,6 +29,7 @@ export interface JavaScriptOptions extends StateOptions {
 }
 
 const heapBytesMin = 32 * 1024 * 1024;
+const enginePackages: readonly string[] = ["@duckdb/node-api", "@duckdb/node-bindings"];
 
 /** Checks the options, before anything is sent. */
 export function createDriver(options: JavaScriptOptions): HostedDriver {
@@ -60,10 +61,12 @@ export function createDriver(options: JavaScriptOptions): HostedDriver {
   );
   try {
     return createHostedDriver({
-      ...{ caller: "connectSpark", setup, env, project, packages },
+      ...{ caller: "connectSpark", setup, env, project },
+      // The built package contains the API, and imports only its addon.
+      packages: packages.flatMap((name) => (name === enginePackages[0] ? enginePackages : name)),
       packagesFrom: packagesFrom && path.resolve(packagesFrom),
       entry: sparkWorkerModule.url,
-      omitted: ["@duckdb/node-api"],
+      omitted: enginePackages,
     });
   } catch (thrown) {
     throw DatasetError.from(thrown);
