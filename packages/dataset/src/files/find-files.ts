@@ -1,6 +1,6 @@
 import path from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { warnOnce } from "@tutti/stdx";
+import { inParallel, warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import { commitLogName, settleOutput } from "./commits/replace-partitions.ts";
 import type { FileAccess, FileVersion } from "./file-access.ts";
@@ -158,12 +158,13 @@ async function searchOnce(
     ...(await findUncommitted(files, names)),
     ...(await findUncommitted(place.files, names)),
   ]);
-  const found: FoundFile[] = [];
-  for (const { name, entry, partition } of await withoutAliases(selection.files, root)) {
-    if (uncommitted.has(pathIn(root, name))) continue;
-    const status = entry.status ?? (await files.look(pathIn(root, name)));
-    if (status !== undefined) found.push({ ...status, path: nameOf(name), partition });
-  }
+  const statuses = await inParallel(await withoutAliases(selection.files, root), async ({ name, entry, partition }) => {
+    const status = uncommitted.has(pathIn(root, name))
+      ? undefined
+      : (entry.status ?? (await files.look(pathIn(root, name))));
+    return status && { ...status, path: nameOf(name), partition };
+  });
+  const found: readonly FoundFile[] = statuses.filter((file) => file !== undefined);
   return {
     files: identifiesWrites ? await withWriteIds(files, found) : found,
     skipped: selection.skipped.map(nameOf),

@@ -11,7 +11,10 @@ const statements: ReadonlyMap<string, string> = new Map(
 /** Functions of the engine that call one of our stand-ins, or run a string that may. */
 const indirectCallers: readonly string[] = ["geomean", "geometric_mean", "query", "json_execute_serialized_sql"];
 
-const mention = new RegExp(String.raw`\b(?:tutti_\w+|${[...stableMathMacros.map(nameOf), ...indirectCallers].join("|")})\b`, "gi");
+const mention = new RegExp(
+  String.raw`\b(?:tutti_\w+|${[...stableMathMacros.map(nameOf), ...indirectCallers].join("|")})\b`,
+  "gi",
+);
 
 /** Returns the names of the macros that SQL may call. Any mention counts, also in a string. */
 export function macrosOf(sql: string): readonly string[] {
@@ -44,7 +47,7 @@ export class MacroCatalog {
     for (const name of names) {
       if (this.#created.has(name)) continue;
       const statement = statements.get(name) as string;
-      await this.#create(macrosOf(statement).filter((other) => other !== name));
+      await this.#create(macrosOf(statement).filter((other) => other !== name && other.startsWith("tutti_")));
       await this.#run(statement);
       this.#created.add(name);
     }

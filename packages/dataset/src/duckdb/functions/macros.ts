@@ -37,17 +37,16 @@ export const macros: readonly string[] = [
          + coalesce(try_cast(regexp_extract(zone, '[+-][0-9]{1,2}:?[0-9]{2}:?([0-9]{2})', 1) as BIGINT), 0)) end`,
   `create macro tutti_offset_text(minutes, mark) as
      case when minutes < 0 then '-' else '+' end || lpad((abs(minutes) // 60)::VARCHAR, 2, '0') || mark || lpad((abs(minutes) % 60)::VARCHAR, 2, '0')`,
-  // The offset of a named zone a day before its clocks show this.
-  `create macro tutti_day_before(clock, zone) as
-     epoch_us(make_timestamptz(epoch_us(clock at time zone zone) - 86400000000) at time zone zone) - epoch_us(clock at time zone zone) + 86400000000`,
+  // The offset of a named zone a day before an instant.
+  `create macro tutti_day_before(instant, zone) as
+     invoke(lambda micros: epoch_us(make_timestamptz(micros) at time zone zone) - micros, epoch_us(instant) - 86400000000)`,
   // The instant at which clocks of a named zone show this. They show an hour twice when they go back: the first counts, as in
-  // Java. The engine would take the second. The list makes the engine compute the argument once.
-  `create macro tutti_named_instant(clock, zone) as list_extract(list_transform([clock], lambda c: case
-     when make_timestamptz(epoch_us(c) - tutti_day_before(c, zone)) at time zone zone = c
-     then make_timestamptz(epoch_us(c) - tutti_day_before(c, zone)) else c at time zone zone end), 1)`,
-  `create macro tutti_instant(clock, zone) as list_extract(list_transform([clock], lambda k: case
-     when tutti_offset(zone) is not null then make_timestamptz(epoch_us(k) - tutti_offset(zone))
-     else tutti_named_instant(k, zone) end), 1)`,
+  // Java. The engine would take the second.
+  `create macro tutti_named_instant(clock, zone) as invoke(lambda c: invoke(
+     lambda early: case when early at time zone zone = c then early else c at time zone zone end,
+     make_timestamptz(epoch_us(c) - tutti_day_before(c at time zone zone, zone))), clock)`,
+  `create macro tutti_instant(clock, zone) as invoke(lambda k: coalesce(
+     make_timestamptz(epoch_us(k) - tutti_offset(zone)), case when tutti_offset(zone) is null then tutti_named_instant(k, zone) end), clock)`,
   // The instant at which clocks of the session's zone show this. A cast would ask for the zone's rules even in UTC.
   `create macro tutti_here(clock) as case
      when tutti_is_utc() then make_timestamptz(epoch_us(clock)) else tutti_named_instant(clock, current_setting('TimeZone')) end`,

@@ -58,10 +58,11 @@ export async function lookAtCsv(file: ScanFile, options: LookOptions): Promise<C
       const place = `${plainName(file.path)}, line ${form.line}`;
       throw readError("unreadable", { place, what: form.what, advice: form.advice });
     }
-    const lineEnds = new Set(form.rows.map(({ lineEnd }) => lineEnd).filter((end) => end !== ""));
+    const firstEnd = form.rows[0]?.lineEnd;
+    const hasOneLineEnd = form.rows.every(({ lineEnd }) => lineEnd === firstEnd || lineEnd === "");
     const traits = copies.traitsOf(file);
     const clearsSpaces = traits.has("linesOfSpaces");
-    const isClean = lineEnds.size <= 1 && !traits.has("mixedLineEnds") && !clearsSpaces;
+    const isClean = hasOneLineEnd && !traits.has("mixedLineEnds") && !clearsSpaces;
     const encoded = { encoding: sample.encoding };
     const cleaned = isClean ? encoded : { ...encoded, lineEndsOutside: hints.quote, clearsSpaces };
     const isRepaired =

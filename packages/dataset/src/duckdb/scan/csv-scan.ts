@@ -161,7 +161,7 @@ function typesOf(scan: ScanNode, files: readonly CsvFile[], names: readonly stri
   const format = textFormatOf(scan.options);
   return names.map((name) => {
     const guess = createTypeGuess(format);
-    for (const text of sampleOf(scan, files, name)) guess.add(text);
+    sampleOf(scan, files, name).forEach(guess.add);
     return guess.type;
   });
 }
@@ -171,8 +171,8 @@ function sampleOf({ options: { nullValue } }: ScanNode, files: readonly CsvFile[
   const texts: string[] = [];
   for (const { form } of files) {
     const index = form.names.indexOf(name);
-    for (const { values } of form.rows) {
-      const text = values[index];
+    for (let row = 0; row < form.rows.length; row += 1) {
+      const text = form.rows[row]?.values[index];
       if (text !== undefined && text.trim() !== "" && text !== nullValue) texts.push(text);
     }
   }

@@ -14,7 +14,7 @@ import { lineOfRow, type RowPosition, type RowSyntax } from "../../formats/text/
 import { warnOfStrings, type StringColumn } from "../../formats/text/string-columns.ts";
 import { readTextLines } from "../../formats/text/text.ts";
 import { readSample } from "../../formats/text/text-sample.ts";
-import { objectsOf, warnOfLateKeys, type JsonSource } from "./late-json-keys.ts";
+import { objectsOf, uncoveredFiles, warnOfLateKeys, type JsonSource } from "./late-json-keys.ts";
 import { keysWithPoint, warnOfLateIntegers, withLateFractions } from "./late-json-numbers.ts";
 import { lineBytesOf } from "./line-bytes.ts";
 import { partitionColumns, partitionNamed, withPartitions } from "./partition-columns.ts";
@@ -104,8 +104,10 @@ export async function findJson(
     ...(readsObjects && { isRecord }),
     ...(scan.schema === undefined && {
       async audit(options) {
-        await warnOfLateKeys(sampled, [...schema, ...partitions.map((one) => ({ ...one, nullable: true }))], options);
-        await warnOfLateIntegers(sampled, stored, options);
+        const fields = [...schema, ...partitions.map((one) => ({ ...one, nullable: true }))];
+        const uncovered = await uncoveredFiles(sampled, fields, options);
+        await warnOfLateKeys(uncovered, fields, options);
+        await warnOfLateIntegers(uncovered, stored, options);
       },
     }),
     probe: probeOf(scan, looked, copies),

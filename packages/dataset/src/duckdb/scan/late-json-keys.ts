@@ -1,7 +1,9 @@
 import { plainName } from "../../files/location.ts";
+import { coveredRowPattern, coversFile } from "../../formats/json/covered-json.ts";
 import { unknownKeys } from "../../formats/json/json-keys.ts";
 import type { JsonForm } from "../../formats/json/json-values.ts";
 import type { Schema } from "../../plan/data-type.ts";
+import { sqlText } from "../../plan/functions/sql-type.ts";
 import { fileList, type ColumnFetchOptions, type ScanFile } from "./scan-format.ts";
 import { warnOfUnread } from "./unread-columns.ts";
 
@@ -13,18 +15,38 @@ export interface JsonSource extends ScanFile {
   readonly objectBytesMax: number | undefined;
 }
 
+/** The engine needs more CPU time for a file, but shares a larger one among its threads. */
+const skimmedBytesMax = 256 * 1024 * 1024;
+
+/** Returns the files of a query that may have keys or digits for which the columns have no room. */
+export async function uncoveredFiles(
+  files: readonly JsonSource[],
+  fields: Schema,
+  { signal, excluded }: ColumnFetchOptions,
+): Promise<readonly JsonSource[]> {
+  const uncovered: JsonSource[] = [];
+  for (const file of files) {
+    if (excluded?.has(file.path) === true) continue;
+    // The query itself reports a file that cannot be read.
+    if (file.bytes > skimmedBytesMax || !(await coversFile(fields, file, signal).catch(() => false)))
+      uncovered.push(file);
+    signal?.throwIfAborted();
+  }
+  return uncovered;
+}
+
 /** Reads files once more, and warns of each key that the inferred columns lack, with the first file that has it. */
 export async function warnOfLateKeys(
   files: readonly JsonSource[],
   fields: Schema,
-  { engine, signal, excluded }: ColumnFetchOptions,
+  { engine, signal }: ColumnFetchOptions,
 ): Promise<void> {
   const reported = new Set<string>();
+  const isCovered = `regexp_full_match(json, ${sqlText(coveredRowPattern(fields))})`;
   for (const file of files) {
     const { path } = file;
-    if (excluded?.has(path) === true) continue;
     signal?.throwIfAborted();
-    const shapes = `SELECT DISTINCT json_structure(json)::VARCHAR AS shape FROM ${objectsOf(file)}`;
+    const shapes = `SELECT DISTINCT json_structure(json)::VARCHAR AS shape FROM ${objectsOf(file)} WHERE NOT ${isCovered}`;
     // The query itself reports a file that cannot be read, unless a filter excludes the file.
     const rows = await engine
       .rows(`FROM (${shapes}) WHERE shape IS NOT NULL ORDER BY length(shape) DESC LIMIT ${shapesMax}`)

@@ -48,7 +48,10 @@ function firstValue({ path }: NumberLeaf, condition: string): string {
 
 /** Returns the keys whose whole numbers a text spells as `1.0`. */
 export function keysWithPoint(text: string): ReadonlySet<string> {
-  return new Set(Array.from(text.matchAll(/"([^"\\]*)"\s*:[\s[]*-?\d+\.0+(?!\d)/g), ([, key = ""]) => key));
+  const keys = new Set<string>();
+  // Searching for the point is faster than trying each key.
+  for (const match of text.matchAll(/\.0(?<="([^"\\]*)"\s*:[\s[]*-?\d+\.0)0*(?!\d)/g)) keys.add(match[1] ?? "");
+  return keys;
 }
 
 /**
@@ -94,12 +97,11 @@ const losesDigits = [
 export async function warnOfLateIntegers(
   files: readonly JsonSource[],
   fields: Schema,
-  { engine, signal, excluded }: ColumnFetchOptions,
+  { engine, signal }: ColumnFetchOptions,
 ): Promise<void> {
   const leaves = numbersOf(fields, "double");
   const items = leaves.map((leaf) => `any_value(${firstValue(leaf, losesDigits)})`);
   for (const file of leaves.length === 0 ? [] : files) {
-    if (excluded?.has(file.path) === true) continue;
     signal?.throwIfAborted();
     const query = `SELECT ${items.join(", ")} FROM ${objectsOf(file)} WHERE regexp_matches(json, '[^0-9."][0-9]{16}')`;
     const [row = []] = await engine.rows(query).catch(() => []);

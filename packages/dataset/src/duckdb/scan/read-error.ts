@@ -21,7 +21,12 @@ const mark = "\u0001";
 
 /** An expression that fails and says which text of which column has no value. */
 export function sqlBadValue(text: string, about: Omit<BadValue, "value">): string {
-  return `error(${sqlText(`tutti:invalid-cast:${mark}${JSON.stringify(about)}${mark}`)} || ${text})`;
+  return `error(${sqlText(badValueStart(about))} || ${text})`;
+}
+
+/** Returns the part of that error's message before the value. It is a single line. */
+export function badValueStart(about: Omit<BadValue, "value">): string {
+  return `tutti:invalid-cast:${mark}${JSON.stringify(about)}${mark}`;
 }
 
 /** An error about a value or a row whose exact place in the files is not known yet. */

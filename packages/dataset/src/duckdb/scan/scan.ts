@@ -31,6 +31,7 @@ import { indexOfStored, plainNode } from "./stored-tree.ts";
 import { droppingMalformed, isTolerant, readingOf } from "./text-reading.ts";
 import { findText } from "./text-scan.ts";
 import { unionAll } from "./union-all.ts";
+import { convertAsLists, shortColumnBytesMax, wideColumnsMin } from "./wide-scan.ts";
 
 /** Lists the files of a scan. The internal option `basePath` of streams names the directory below which partitions count. */
 export async function filesOfScan(
@@ -131,7 +132,7 @@ function unreadable(scan: ScanNode, thrown: unknown): DatasetError {
   });
 }
 
-type FoundColumns = Pick<FoundScan, "columns" | "isRecord">;
+type FoundColumns = Pick<FoundScan, "columns" | "isRecord"> & { readonly bytes?: number };
 
 /** Returns the columns of the files, all of them nullable. */
 export function schemaOfScan({ columns }: FoundColumns): Schema {
@@ -163,11 +164,29 @@ interface ScanParts {
 
 /** Selects columns of a relation that has the columns of the files. */
 export function selectFrom(relation: string, { scan, found, fields, fileName }: ScanParts): string {
-  const columns = fields.map((field, index) => {
-    const sql = field.name === fileNameColumn && fileName !== undefined ? fileName : columnSql(scan, found, field);
-    return `${sql} AS c${index}`;
+  const stored = fields.map((field) =>
+    field.name === fileNameColumn && fileName !== undefined ? undefined : columnFor(scan, found, field).column,
+  );
+  const spelled = fields.flatMap(({ type }, index) => {
+    const column = stored[index];
+    return column?.format === undefined || type.kind === "string" ? [] : { name: column.name, sql: column.sql, type };
   });
-  const query = `SELECT ${columns.length === 0 ? "1" : columns.join(", ")} FROM ${relation}`;
+  const isWide = spelled.length >= wideColumnsMin;
+  const isShort = (found.bytes ?? Infinity) < found.columns.length * shortColumnBytesMax;
+  const { items, values } = isWide && isShort && scan.format !== "json" ? convertAsLists(scan, spelled) : {};
+  const columns = fields.map((field, index) => {
+    const column = stored[index];
+    if (column === undefined) return `${fileName} AS c${index}`;
+    if (scan.schema === undefined) checkNewType(scan, column, field);
+    const cast = (): string => castSql(scan, column, field);
+    // The search for common subexpressions, which is the quadratic step, skips a CASE.
+    const isHidden = isWide && column.format !== undefined && field.type.kind !== "string";
+    const value =
+      values?.get(column.name) ?? (isHidden ? `CASE WHEN ${column.sql} IS NOT NULL THEN ${cast()} END` : cast());
+    return `${withNullCheck(value, { scan, column, field })} AS c${index}`;
+  });
+  const rows = items === undefined ? relation : `(SELECT *, ${items.join(", ")} FROM ${relation})`;
+  const query = `SELECT ${columns.length === 0 ? "1" : columns.join(", ")} FROM ${rows}`;
   const conditions = conditionsOf(scan, found);
   return conditions.length === 0 ? query : `${query} WHERE ${conditions.join(" AND ")}`;
 }
@@ -202,7 +221,8 @@ function fitsSql(scan: ScanNode, column: FoundColumn, field: Field): string {
 }
 
 function columnFor(scan: ScanNode, { columns }: FoundColumns, field: Field): { readonly column: FoundColumn } {
-  const column = columns.find((one) => one.name.toLowerCase() === field.name.toLowerCase());
+  const wanted = field.name.toLowerCase();
+  const column = columns.find((one) => one.name.toLowerCase() === wanted);
   if (column !== undefined) return { column };
   const names = columns.map(({ name }) => name);
   if (mayBeAbsent(scan, field)) {
@@ -219,10 +239,10 @@ function columnFor(scan: ScanNode, { columns }: FoundColumns, field: Field): { r
   );
 }
 
-function columnSql(scan: ScanNode, found: FoundColumns, field: Field): string {
-  const { column } = columnFor(scan, found, field);
-  if (scan.schema === undefined) checkNewType(scan, column, field);
-  const cast = castSql(scan, column, field);
+function withNullCheck(
+  cast: string,
+  { scan, column, field }: { readonly scan: ScanNode; readonly column: FoundColumn; readonly field: Field },
+): string {
   if (field.nullable || (column.hasNoNull && scan.options["mode"] !== "permissive")) return cast;
   const message = `column ${JSON.stringify(field.name)} of ${scan.paths.join(", ")} is declared non-nullable, but contains NULL`;
   return `coalesce(${cast}, ${sqlError("schema-mismatch", message)})`;

@@ -1,3 +1,5 @@
+import { castUsualMoment } from "../../plan/functions/cast-string.ts";
+import { withUsedJsonField } from "../../plan/functions/json/json-functions.ts";
 import { when } from "../../plan/functions/term.ts";
 import { resolveTerm } from "../../plan/analyze/resolve-call.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
@@ -8,12 +10,12 @@ import { compileCast } from "../../plan/functions/compile-cast.ts";
 import { longArithmetic } from "../../plan/functions/decimal-sql.ts";
 import { fill, type SqlArgument } from "../../plan/functions/function-entry.ts";
 import { orderKey } from "../../plan/functions/nested-order.ts";
-import { functionOf } from "../../plan/functions/registry.ts";
+import { functionOf, volatilityOf } from "../../plan/functions/registry.ts";
 import { sqlName, sqlText, sqlType } from "../../plan/functions/sql-type.ts";
 import { spanOf } from "../../plan/parse/interval-literal.ts";
 import { isEscaping } from "../../plan/physical/correlation.ts";
 import type { Resolved, ResolvedPlan, ResolvedSortKey } from "../../plan/resolved-plan.ts";
-import { drawsAgain, needsVariable, variableAt, withVariables } from "./evaluate-once.ts";
+import { applyOnce, costlyArgument, drawsAgain, needsVariable, variableAt, withVariables } from "./evaluate-once.ts";
 
 /** The SQL names that an expression can use: columns of the input, and of the queries around it. */
 export interface ExpressionScope {
@@ -44,13 +46,14 @@ export function compileExpression(expression: Resolved, scope: ExpressionScope):
       const native = nativeDecimal(expression, scope);
       if (native !== undefined) return native;
       if (input.kind === "literal" && input.value === null) return `CAST(NULL AS ${sqlType(type)})`;
-      const special = specialMoment(input, type);
+      const constant = constantMoment(input, type);
       const cast = (sql: string): string => compileCast(sql, { from: input.type, to: type, isTry });
       if (drawsAgain(input)) return withVariables(new Map([[0, compile(input)]]), cast(variableAt(0)));
-      return special ?? cast(compileCastable(input, scope));
+      if (costlyArgument("cast", [input]) === 0) return applyOnce(cast, compileCastable(input, scope));
+      return constant ?? cast(compileCastable(input, scope));
     }
     case "call":
-      return compileCall(expression, scope, "");
+      return compileCall(withUsedJsonField(expression), scope, "");
     case "case": {
       const branches = expression.branches.map(({ when, value }) => `WHEN ${compile(when)} THEN ${compile(value)}`);
       const otherwise = expression.otherwise === undefined ? "" : ` ELSE ${compile(expression.otherwise)}`;
@@ -89,8 +92,8 @@ function compileIn(
   return `CASE WHEN ${value} IN (${rows}) THEN true WHEN ${isOpen} THEN NULL ELSE false END`;
 }
 
-/** Words that a literal may have in the place of a date or timestamp, as in Spark. */
-function specialMoment(input: Resolved, type: DataType): string | undefined {
+/** Compiles a literal date or timestamp that has a usual form, or is one of the words that Spark takes in its place. */
+function constantMoment(input: Resolved, type: DataType): string | undefined {
   if (input.kind !== "literal" || typeof input.value !== "string") return undefined;
   if (type.kind !== "date" && type.kind !== "timestamp" && type.kind !== "timestampNtz") return undefined;
   const today = "(now()::TIMESTAMP)::DATE";
@@ -101,7 +104,7 @@ function specialMoment(input: Resolved, type: DataType): string | undefined {
     yesterday: `(${today} - 1)`,
     tomorrow: `(${today} + 1)`,
   }[input.value.trim().toLowerCase()];
-  return found && `CAST(${found} AS ${sqlType(type)})`;
+  return found === undefined ? castUsualMoment(input.value, type) : `CAST(${found} AS ${sqlType(type)})`;
 }
 
 function columnSql(column: Extract<Resolved, { kind: "column" }>, scope: ExpressionScope): string {
@@ -146,7 +149,18 @@ function compileCall(call: Extract<Resolved, { kind: "call" }>, scope: Expressio
   const long = scope.isWide ? longDecimals(call, args) : undefined;
   if (long !== undefined) return withVariables(values, long);
   const filter = call.filter === undefined ? "" : ` FILTER (WHERE ${compileExpression(call.filter, scope)})`;
-  const sql = entry.sql(scope.isWide ? widen(call, args) : args, call.type, `${filter}${over}`);
+  const { sql: template } = entry;
+  const apply = (all: readonly SqlArgument[]): string =>
+    template(scope.isWide ? widen(call, all) : all, call.type, `${filter}${over}`);
+  const position =
+    entry.kind === "scalar" && values.size === 0 && volatilityOf(call) === undefined
+      ? costlyArgument(call.name, call.args)
+      : -1;
+  const costly = args[position];
+  const sql =
+    costly === undefined
+      ? apply(args)
+      : applyOnce((value) => apply(args.with(position, { ...costly, sql: value })), costly.sql);
   // A pivot cell without rows is NULL: see onlyWhere.
   const isPivotCell =
     call.filter !== undefined && call.nullable && entry.kind === "aggregate" && !entry.nullable(call.args);

@@ -2,7 +2,7 @@ import { pipeline, Readable, type Transform } from "node:stream";
 import { constants, createGunzip, createZstdDecompress } from "node:zlib";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { baseName } from "../../files/location.ts";
-import { chunksOf, chunksOfWhole, openReader, type OpenFile } from "../../files/read-file.ts";
+import { chunkBytes, chunksOf, chunksOfWhole, openReader, type OpenFile } from "../../files/read-file.ts";
 import { zstdFrames } from "./zstd-frames.ts";
 
 /** True if the name of a file says that it is compressed. */
@@ -23,7 +23,7 @@ export function contentOf(path: string, open?: OpenFile): AsyncGenerator<Buffer>
 /** Decompresses a file. Throws `unreadable` if it is damaged or truncated. */
 async function* decompressed(path: string, open: OpenFile = openReader): AsyncGenerator<Buffer> {
   if (compressionOf(path) === "gz") {
-    yield* inflated(chunksOfWhole(path, open), createGunzip(), path);
+    yield* inflated(chunksOfWhole(path, open), createGunzip({ chunkSize: chunkBytes }), path);
     return;
   }
   const file = await open(path);

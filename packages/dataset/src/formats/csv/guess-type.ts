@@ -41,7 +41,7 @@ const wider: Readonly<Record<string, TextKind>> = {
 };
 
 /** Guesses the type of a column from some of its texts. A text of the guessed type has no other meaning: `00017` stays a text. */
-export function createTypeGuess(format: TextFormat): { add(text: string): void; readonly type: DataType } {
+export function createTypeGuess(format: TextFormat): { readonly add: (text: string) => void; readonly type: DataType } {
   const dates: (readonly [TextKind, RegExp])[] = [];
   if (format.date !== undefined) dates.push(["date", expressionOf(format.date)]);
   if (format.timestamp !== undefined)
@@ -68,7 +68,13 @@ export function createTypeGuess(format: TextFormat): { add(text: string): void; 
     add(text) {
       // Most texts look like the one before.
       if (found === "string" || ((found === "long" || found === "double") && last?.test(text) === true)) return;
-      if (found === lastKind && dates.length === 0 && last?.test(text) === true && (found === "boolean" || startsWithDate(text))) return;
+      if (
+        found === lastKind &&
+        dates.length === 0 &&
+        last?.test(text) === true &&
+        (found === "boolean" || startsWithDate(text))
+      )
+        return;
       const kind = (lastKind = kindOf(text));
       if (found === undefined || found === kind) found = kind;
       else found = wider[[found, kind].sort().join(" ")] ?? "string";

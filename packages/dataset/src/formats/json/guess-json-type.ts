@@ -40,7 +40,8 @@ export function guessSparkSchema(rows: readonly object[], format: TextFormat): S
 export function guessJsonSchema(objects: readonly object[], format: JsonFormat): Schema {
   const values = new Map<string, unknown[]>();
   for (const object of objects) {
-    for (const [name, value] of Object.entries(object)) {
+    for (const name of Object.keys(object)) {
+      const value = (object as Readonly<Record<string, unknown>>)[name];
       const known = values.get(name);
       if (known === undefined) values.set(name, [value]);
       else known.push(value);
@@ -50,11 +51,12 @@ export function guessJsonSchema(objects: readonly object[], format: JsonFormat):
 }
 
 function typeOf(key: string, all: readonly unknown[], format: JsonFormat): DataType {
-  const present = all.filter((value) => value !== null);
-  const values = present.some((value) => kindOf(value) === "number") ? present.map(numberIn) : present;
+  const present = all.includes(null) ? all.filter((value) => value !== null) : all;
+  const isUniform = hasOneKind(present);
+  const values = !isUniform && present.some((value) => kindOf(value) === "number") ? present.map(numberIn) : present;
   const [first] = values;
   if (first === undefined) return stringType;
-  if (values.some((value) => kindOf(value) !== kindOf(first))) {
+  if (!isUniform && !hasOneKind(values)) {
     const texts = values.map((value) => (typeof value === "object" ? kindOf(value) : `${value as string | number}`));
     format.onStrings?.({ name: key, texts, hasNumbers: values.some((value) => kindOf(value) === "number") });
     return stringType;
@@ -86,6 +88,11 @@ function typeOf(key: string, all: readonly unknown[], format: JsonFormat): DataT
       );
     }
   }
+}
+
+function hasOneKind(values: readonly unknown[]): boolean {
+  const kind = kindOf(values[0]);
+  return values.every((value) => kindOf(value) === kind);
 }
 
 /** Numbers that JSON lacks are written as strings. They are numbers among numbers. */

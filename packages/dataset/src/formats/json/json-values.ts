@@ -21,7 +21,7 @@ export function readJsonStart(source: CsvText): JsonStart {
   const head = lines.slice(0, linesTried);
   const readLines = (): JsonStart => ({
     form: "newline_delimited",
-    values: lines.flatMap((line) => parse(line) ?? []),
+    values: parseAll(lines, text),
   });
   if (head.every(isJson)) return readLines();
   // The inner objects of a larger value are indented, or followed by commas.
@@ -37,7 +37,7 @@ export function readJsonStart(source: CsvText): JsonStart {
   const isCut = values.length === 0 && objectCount * 2 < head.length;
   if (!isArray && !spansLines && !isCut && (objectCount > 0 || isJson(head[0] ?? "") || !head[0]?.includes("{")))
     return readLines();
-  return { form: isArray ? "array" : "unstructured", values: values.flatMap((value) => parse(value) ?? []) };
+  return { form: isArray ? "array" : "unstructured", values: parseAll(values, text) };
 }
 
 export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
@@ -48,9 +48,27 @@ export function isJson(text: string): boolean {
   return parse(text) !== undefined;
 }
 
+/** Parses parts of a text, without the malformed ones. One search of the text tells whether any needs more than `JSON.parse`. */
+function parseAll(parts: readonly string[], text: string): readonly unknown[] {
+  if (text.includes("NaN") || text.includes("Infinity") || longInteger.test(text))
+    return parts.flatMap((part) => parse(part) ?? []);
+  const values: unknown[] = [];
+  for (const part of parts) {
+    try {
+      values.push(JSON.parse(part));
+    } catch {
+      // The query reports or skips it.
+    }
+  }
+  return values;
+}
+
+/** The digits after a point or a quote are no integer. Without a quantifier, V8 skips ahead in the text. */
+const longInteger = new RegExp(String.raw`${String.raw`\d`.repeat(16)}(?<![\d."].{16})`);
+
 /** In an array, so that `null` is a value, and `undefined` none. */
 function parse(text: string): readonly [unknown] | undefined {
-  const revive = /\d{16}/.test(text) ? keepDigits : undefined;
+  const revive = longInteger.test(text) ? keepDigits : undefined;
   try {
     // Any fraction stands for NaN, because only types matter here.
     return [

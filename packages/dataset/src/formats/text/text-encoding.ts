@@ -1,3 +1,4 @@
+import { isUtf8 } from "node:buffer";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { shorten } from "../../base/shorten.ts";
 
@@ -46,7 +47,9 @@ function wideEncoding(head: Uint8Array): string | undefined {
 
 /** Returns the position of the first byte that is not UTF-8. undefined: there is none, apart from a character cut at the end. */
 export function invalidByte(bytes: Uint8Array): number | undefined {
-  for (let at = 0; at < bytes.length;) {
+  // The native check takes the whole lines.
+  const end = bytes.lastIndexOf(0x0a) + 1;
+  for (let at = isUtf8(bytes.subarray(0, end)) ? end : 0; at < bytes.length;) {
     const byte = bytes[at] ?? 0;
     const length = byte < 0x80 ? 1 : byte < 0xc2 ? 0 : byte < 0xe0 ? 2 : byte < 0xf0 ? 3 : byte < 0xf5 ? 4 : 0;
     if (length === 0) return at;

@@ -1,7 +1,7 @@
 import { DatasetError } from "../../base/dataset-error.ts";
 import { chunkBytes } from "../../files/read-file.ts";
 import type { RemoteCopy } from "../../files/remote-copies.ts";
-import { readHead } from "../compression/file-head.ts";
+import { readHead, readSmall } from "../compression/file-head.ts";
 import { otherFormatError } from "../file-signature.ts";
 import { chooseEncoding, createDecoder, detectEncoding, invalidByte } from "./text-encoding.ts";
 
@@ -26,18 +26,21 @@ export interface SampleOptions {
 
 interface SampledFile {
   readonly path: string;
+  readonly bytes: number;
   /** The copy that keeps the bytes of the sample. undefined: the file is on this machine. */
   readonly remote: RemoteCopy | undefined;
 }
 
 export async function readSample(
-  { path, remote }: SampledFile,
+  { path, bytes: size, remote }: SampledFile,
   { bytesMax, encoding, signal, isTolerant = false }: SampleOptions,
 ): Promise<TextSample> {
   // One request instead of one for each chunk.
   const end = Math.ceil((bytesMax + 1) / chunkBytes) * chunkBytes;
   await remote?.fetch([{ start: 0, end: Math.min(remote.version.bytes, end) }], { signal });
-  const { bytes, isWhole } = await readHead(path, bytesMax, remote && (() => remote.openRead(signal)));
+  const { bytes, isWhole } =
+    (remote === undefined && size < bytesMax ? await readSmall(path, size) : undefined) ??
+    (await readHead(path, bytesMax, remote && (() => remote.openRead(signal))));
   const other = otherFormatError(path, bytes);
   if (other !== undefined) throw other;
   const found =

@@ -1,3 +1,4 @@
+import { escapeRegExp } from "../../base/escape-reg-exp.ts";
 import { openWriter, opener } from "../../files/read-file.ts";
 import { completeLinesOf, contentOf } from "../compression/decompressed.ts";
 import { createRowQuoter, type JsonRows } from "../json/quote-numbers.ts";
@@ -91,7 +92,7 @@ function byWholeLines(change: (lines: string) => string): Cleaner {
 /** Replaces `\r\n` and `\r` outside of quotes. Holds the last line back until its end has come. */
 function createLineCleaner(quote: string, clearsSpaces: boolean): Cleaner {
   const spaces = clearsSpaces ? "(?: +(?=[\\r\\n]|$))?" : "";
-  const mark = quote === "" ? "" : `${quote.replaceAll(/[.*+?^${}()|[\]\\]/g, "\\$&")}|`;
+  const mark = quote === "" ? "" : `${escapeRegExp(quote)}|`;
   const pattern = new RegExp(`${mark}(?:\\r\\n?|\\n)${spaces}`, "g");
   let isQuoted = false;
   let rest = "";

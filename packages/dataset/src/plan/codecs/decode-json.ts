@@ -1,6 +1,7 @@
-import { arrayOf, fieldsOf, isNested, type DataType } from "../data-type.ts";
+import { arrayOf, fieldsOf, isNested, isVariant, type DataType } from "../data-type.ts";
 import { fieldsIn, membersOf } from "../functions/json/repeated-json-keys.ts";
 import { sqlName, sqlText } from "../functions/sql-type.ts";
+import { withValues } from "../functions/with-values.ts";
 import { decodeJsonKey, decodeJsonScalar, needsQuotes, type JsonDialect, type JsonScalar } from "./json-codec.ts";
 import { mapParts } from "./map-parts.ts";
 import { isFilled } from "./text-codec.ts";
@@ -18,7 +19,8 @@ export type JsonReading = JsonDialect & {
  */
 export function rawJsonType(type: DataType, reading: JsonReading): string {
   const { file, checksShapes = false } = reading;
-  if (file === undefined || needsQuotes(type, file) || (isNested(type) && checksShapes)) return "JSON";
+  if (file === undefined) return isPlainString(type) ? "VARCHAR" : "JSON";
+  if (needsQuotes(type, file) || (isNested(type) && checksShapes)) return "JSON";
   return splitType(type, reading);
 }
 
@@ -35,17 +37,16 @@ export function splitJson(json: string, type: DataType, reading: JsonReading): s
   const split = `json_transform(${json}, ${structure})`;
   if (type.kind === "array") return split;
   if (reading.file !== undefined) return `CASE WHEN starts_with(${json}, '{') THEN ${split} END`;
-  return type.kind === "struct" ? fieldsIn(json, type.fields, structure) : membersOf(json);
+  return type.kind === "struct" ? fieldsIn(json, type.fields, structure) : membersOf(json, structure);
 }
 
-/** Computes a value once for SQL that uses it several times. */
-function using(value: string, name: string, sql: string): string {
-  return `list_transform([${value}], lambda ${name}: ${sql})[1]`;
+export function isPlainString(type: DataType): boolean {
+  return type.kind === "string" && !isVariant(type);
 }
 
 function scalarOf(raw: string, type: DataType, { file }: JsonReading): JsonScalar {
   const json = `(${raw})::VARCHAR`;
-  if (file === undefined) return { json, text: `(${raw} ->> '$')` };
+  if (file === undefined) return { json, text: isPlainString(type) ? raw : `(${raw} ->> '$')` };
   // A date has no escapes, so it need not be parsed again.
   return { json, text: needsQuotes(type, file) ? `replace(${json}, '"', '')` : raw };
 }
@@ -78,7 +79,7 @@ function decodeNested(raw: string, type: DataType, reading: JsonReading): string
       : type.kind === "array"
         ? decodeAll(parts, type.element)
         : decodeParts(parts, type);
-  return isSplit ? value : using(splitJson(raw, type, reading), parts, value);
+  return isSplit ? value : withValues({ [parts]: splitJson(raw, type, reading) }, value);
 }
 
 /** NULL: a key has no value, or the same as another one. */
@@ -103,5 +104,5 @@ export function fitsJson(raw: string, type: DataType, reading: JsonReading, dept
       : type.kind === "array"
         ? [all(parts, type.element)]
         : fieldsOf(type).map((field) => fitsJson(`${parts}[${sqlText(field.name)}]`, field.type, reading, depth + 1));
-  return `(${raw} IS NULL OR ${using(splitJson(raw, type, reading), parts, [`${parts} IS NOT NULL`, ...conditions].join(" AND "))})`;
+  return `(${raw} IS NULL OR ${withValues({ [parts]: splitJson(raw, type, reading) }, [`${parts} IS NOT NULL`, ...conditions].join(" AND "))})`;
 }

@@ -17,6 +17,7 @@ import { formatDate } from "../functions/time/format-date.ts";
 import { needsDigits } from "../functions/json/json-decimals.ts";
 import { parseDate } from "../functions/time/parse-date.ts";
 import { sqlType } from "../functions/sql-type.ts";
+import { withValues } from "../functions/with-values.ts";
 import { mapParts } from "./map-parts.ts";
 import { castMoment, castText, decodeText, encodeText, patternFor, type TextRule } from "./text-codec.ts";
 import { plainFormat } from "./text-format.ts";
@@ -63,7 +64,7 @@ const floating: JsonCodec = {
     `CASE WHEN isfinite(${sql}) THEN ${options === undefined ? `to_json(${sql})` : javaText(sql, type)} WHEN isnan(${sql}) THEN '"NaN"' WHEN ${sql} > 0 THEN '"Infinity"' WHEN ${sql} < 0 THEN '"-Infinity"' END`,
   decode: strictly(
     ({ json, text }, type) =>
-      `CASE WHEN NOT starts_with(${json}, '"') OR regexp_full_match(${text}, 'NaN|-?Infinity|[+-]?INF') THEN ${castText(text, type)} END`,
+      `CASE WHEN NOT starts_with(${json}, '"') THEN ${castText(json, type)} WHEN regexp_full_match(${text}, 'NaN|-?Infinity|[+-]?INF') THEN TRY_CAST(${text} AS ${sqlType(type)}) END`,
   ),
 };
 
@@ -81,9 +82,12 @@ function moment(sparkPattern: string, ofFile: (sql: string) => string): JsonCode
       const value =
         file !== undefined
           ? decodeText(text, type, file)
-          : pattern === undefined
-            ? castMoment(text, type)
-            : parseDate(text, pattern, sqlType(type) as "DATE" | "TIMESTAMPTZ" | "TIMESTAMP");
+          : withValues(
+              { tutti_m: text },
+              pattern === undefined
+                ? castMoment("tutti_m", type)
+                : parseDate("tutti_m", pattern, sqlType(type) as "DATE" | "TIMESTAMPTZ" | "TIMESTAMP"),
+            );
       if (file === undefined ? pattern !== undefined && type.kind !== "timestamp" : !needsQuotes(type, file))
         return value;
       // A number is no year. For an instant, it counts seconds since 1970.
@@ -116,7 +120,9 @@ const codecs: Readonly<Record<ScalarKind, JsonCodec>> = {
       return needsDigits(type) ? `CAST(${sql} AS DECIMAL(38,${scale}))` : sql;
     },
     // Spark drops the commas between thousands.
-    decode: strictly(({ text }, type) => castText(`replace(${text}, ',', '')`, type)),
+    decode: strictly(({ text }, type) =>
+      withValues({ tutti_d: `replace(${text}, ',', '')` }, castText("tutti_d", type)),
+    ),
   },
   string: {
     decode: ({ json, text }, type, { file }) =>

@@ -1,6 +1,13 @@
 // The spelling of each type in CSV, as SQL. JSON files use the same decoders for their scalars.
-import { isMoment, stringType, type DataType, type TypeKind } from "../data-type.ts";
-import { compileCast, plainClock } from "../functions/compile-cast.ts";
+import { isMoment, type DataType, type TypeKind } from "../data-type.ts";
+import {
+  castByGrammar,
+  castIfCanonical,
+  castIfMatches,
+  castString,
+  plainClock,
+  usualInstantPattern,
+} from "../functions/cast-string.ts";
 import { formatDate } from "../functions/time/format-date.ts";
 import { parseDateOfFile } from "../functions/time/parse-date.ts";
 import { sqlText, sqlType } from "../functions/sql-type.ts";
@@ -30,19 +37,17 @@ interface TextCodec {
 
 /** Casts a string as Spark does. NULL: it has no value of the type. */
 export function castText(text: string, to: DataType): string {
-  return compileCast(text, { from: stringType, to, isTry: true });
-}
-
-function castIfMatches(text: string, pattern: string, type: DataType): string {
-  return `CASE WHEN regexp_full_match(${text}, ${sqlText(pattern)}) THEN TRY_CAST(${text} AS ${sqlType(type)}) END`;
+  return castString(text, to, true);
 }
 
 const integer: TextCodec = {
-  usual: (text, type, { format }) => wholeNumber(numberSql(text, format), type),
+  usual: (text, type, { format }) => castIfCanonical(numberSql(text, format), type),
   declared: (text, type, { format, isJson }) =>
-    isJson ? `coalesce(${castText(text, type)}, ${wholeOfJson(text, type)})` : castText(numberSql(text, format), type),
+    isJson
+      ? `coalesce(${castByGrammar(text, type, true)}, ${wholeOfJson(text, type)})`
+      : castByGrammar(numberSql(text, format), type, true),
   guessed: (text, type, { format, isJson }) =>
-    isJson ? wholeOfJson(text, type) : wholeNumber(numberSql(text, format), type),
+    isJson ? wholeOfJson(text, type) : castIfCanonical(numberSql(text, format), type),
 };
 
 const fraction: TextCodec = {
@@ -60,7 +65,7 @@ const fraction: TextCodec = {
     // engine takes 1_000 for a number, too.
     return `CASE WHEN strlen(${number}) <= 16 AND ${number} >= '-' AND ${number} < ':' AND NOT (${number} >= '0/' AND ${number} < '1') AND NOT (${number} >= '-0/' AND ${number} < '-1') AND NOT contains(${number}, '_') THEN ${value} END`;
   },
-  declared: (text, type, { format }) => castText(numberSql(text, format), type),
+  declared: (text, type, { format }) => castByGrammar(numberSql(text, format), type, true),
   guessed: (text, type, { format }) => castIfMatches(numberSql(text, format), doublePattern, type),
 };
 
@@ -168,20 +173,11 @@ export const dayPattern = "[0-9]{4}-[0-9]{2}-[0-9]{2}";
 const timePattern = "[0-9]{2}:[0-9]{2}(:[0-9]{2}(\\.[0-9]{1,6})?)?";
 export const localPattern: string = `${dayPattern}([T ]${timePattern})?`;
 export const instantPattern: string = `${dayPattern}[T ]${timePattern} ?(Z|[+-][0-9]{2}(:?[0-9]{2})?)`;
-/** Instants that the engine's cast reads as ours does, in a fraction of the time. */
-const usualInstantPattern =
-  "[1-9][0-9]{3}-[0-9]{2}-[0-9]{2}[T ]([01][0-9]|2[0-3])(:[0-5][0-9]){2}(\\.[0-9]{1,6})?(Z|[+-](0[0-9]|1[0-4]):[0-5][0-9])";
 
 /** The engine needs seconds before an offset, and no space. */
 function plainInstant(text: string): string {
   const withSeconds = `regexp_replace(${text}, '([T ][0-9]{2}:[0-9]{2})( ?[Z+-])', '\\1:00\\2')`;
   return `regexp_replace(${withSeconds}, ' ([Z+-])', '\\1')`;
-}
-
-/** The number if its text has no other spelling. Excludes 12.75, 00017 and 1e3, which the engine takes for whole numbers. */
-function wholeNumber(text: string, type: DataType): string {
-  const value = `TRY_CAST(${text} AS ${sqlType(type)})`;
-  return `CASE WHEN CAST(${value} AS VARCHAR) = ${text} THEN ${value} END`;
 }
 
 /** The engine may spell the number 5 of JSON as 5.0. */

@@ -1,4 +1,5 @@
 import { warnOnce } from "@tutti/stdx";
+import { escapeRegExp } from "../../base/escape-reg-exp.ts";
 import { grammarOf } from "../functions/time/parse-date.ts";
 
 /** How numbers and dates are spelled in text files. */
@@ -75,7 +76,7 @@ export function expressionOf(pattern: string): RegExp {
   if (!pattern.includes("%")) return new RegExp(grammarOf(pattern, true).source, "i");
   const parts = pattern.split(/(%-?[A-Za-z%])/);
   const source = parts.map((part) => {
-    if (!part.startsWith("%") || part.length < 2) return part.replaceAll(/[.*+?^${}()|[\]\\/]/g, "\\$&");
+    if (!part.startsWith("%") || part.length < 2) return escapeRegExp(part);
     return letters[part.at(-1) ?? ""] ?? ".+";
   });
   return new RegExp(`^${source.join("")}$`, "u");

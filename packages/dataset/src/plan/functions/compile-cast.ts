@@ -1,7 +1,8 @@
-import { isIntegral, isNumeric, typeText, type DataType, type DecimalType } from "../data-type.ts";
+import { isIntegral, isNumeric, type DataType, type DecimalType } from "../data-type.ts";
 import { castParts } from "./cast-parts.ts";
+import { castString } from "./cast-string.ts";
 import { repeatedLengthMax } from "./decimal-sql.ts";
-import { sqlErrorAbout, sqlName, sqlType } from "./sql-type.ts";
+import { sqlName, sqlType } from "./sql-type.ts";
 
 /** Compiles a cast with the semantics of Spark's ANSI mode: an impossible cast is an error, or NULL with `isTry`. */
 export function compileCast(
@@ -11,7 +12,7 @@ export function compileCast(
   const cast = isTry ? "TRY_CAST" : "CAST";
   const target = sqlType(to);
   const plain = `${cast}(${sql} AS ${target})`;
-  if (from.kind === "string") return fromText(sql, to, isTry);
+  if (from.kind === "string") return castString(sql, to, isTry);
   if (to.kind === "string") return toText(sql, from);
   const parts = castParts(sql, { from, to }, (part, types) => compileCast(part, { ...types, isTry }));
   if (parts !== undefined) return parts;
@@ -56,95 +57,6 @@ function fromDouble(sql: string, to: DecimalType, cast: string): string {
   const digits = `abs(${sql} * 1e${to.scale})`;
   const needsText = `abs(${digits} - floor(${digits}) - 0.5) <= ${digits} * 1e-15 AND ${digits} < 1e${to.precision}`;
   return `CASE WHEN ${needsText} THEN ${exact} ELSE ${cast}(${sql} AS ${sqlType(to)}) END`;
-}
-
-/** Casts a text. With `isTry` the SQL contains no call of `error`, because the engine's TRY does not allow one. */
-function fromText(sql: string, to: DataType, isTry: boolean): string {
-  const cast = isTry ? "TRY_CAST" : "CAST";
-  const trimmed = `trim(${sql}, e' \\t\\n\\r\\f')`;
-  const refuse = isTry ? "NULL" : sqlErrorAbout("invalid-cast", `invalid input for type ${typeText(to)}`, sql);
-  const guarded = (pattern: string, value: string): string =>
-    `CASE WHEN ${sql} IS NULL THEN NULL WHEN regexp_full_match(${trimmed}, '${pattern}') THEN ${value} ELSE ${refuse} END`;
-  switch (to.kind) {
-    case "byte":
-    case "short":
-    case "int":
-    case "long":
-      return guarded("[+-]?[0-9]+", `${cast}(${trimmed} AS ${sqlType(to)})`);
-    case "decimal":
-      return guarded(
-        "[+-]?([0-9]+(\\.[0-9]*)?|\\.[0-9]+)([eE][+-]?[0-9]+)?",
-        `${cast}(tutti_plain_number(${trimmed}) AS ${sqlType(to)})`,
-      );
-    case "float":
-    case "double": {
-      const number =
-        "[+-]?([0-9]+(\\.[0-9]*)?|\\.[0-9]+)([eE][+-]?[0-9]+)?[dDfF]?|[+-]?([iI][nN][fF]|[iI][nN][fF][iI][nN][iI][tT][yY])|[nN][aA][nN]";
-      return guarded(
-        number,
-        `${cast}(rtrim(CASE WHEN ${trimmed} ILIKE '%inf%' THEN ${trimmed} ELSE rtrim(${trimmed}, 'dDfF') END) AS ${sqlType(to)})`,
-      );
-    }
-    case "boolean": {
-      // The engine makes a join of long lists after IN, which costs all rows.
-      const words = [
-        ...["t", "true", "y", "yes", "1"].map((word) => `WHEN '${word}' THEN true`),
-        ...["f", "false", "n", "no", "0"].map((word) => `WHEN '${word}' THEN false`),
-      ];
-      return `CASE WHEN ${sql} IS NULL THEN NULL ELSE CASE lower(${trimmed}) ${words.join(" ")} ELSE ${refuse} END END`;
-    }
-    case "date":
-      return guarded(
-        "[+-]?[0-9]{4,7}(-[0-9]{1,2}(-[0-9]{1,2}([ T].*)?)?)?",
-        `${cast}(ltrim(regexp_extract(${trimmed}, '^[+-]?[0-9]+', 0), '+') || '-' || coalesce(nullif(regexp_extract(${trimmed}, '^[+-]?[0-9]+-([0-9]+)', 1), ''), '01') || '-' || coalesce(nullif(regexp_extract(${trimmed}, '^[+-]?[0-9]+-[0-9]+-([0-9]+)', 1), ''), '01') AS DATE)`,
-      );
-    case "timestamp":
-    case "timestampNtz":
-      return `coalesce(${plainMoment(sql, to)}, ${guarded(momentPattern, momentOf(trimmed, to, isTry))})`;
-    case "binary":
-      return `encode(${sql})`;
-    case "interval":
-      return `${cast}(${sql} AS INTERVAL)`;
-    default:
-      return sql;
-  }
-}
-
-function plainMoment(sql: string, to: DataType): string {
-  return to.kind === "timestampNtz" ? plainClock(sql) : `tutti_here(${plainClock(sql)})`;
-}
-
-/** Reads the most common form, which is four times as fast. NULL: the text has another form, or the hour 24. */
-export function plainClock(sql: string): string {
-  const isPlain = `${sql} LIKE '____-__-__ __:__:__' AND ${sql} >= '0' AND ${sql} NOT LIKE '% 24:%'`;
-  return `CASE WHEN ${isPlain} THEN TRY_CAST(${sql} AS TIMESTAMP) END`;
-}
-
-const clockPattern =
-  "[0-9]{4,6}(?:-[0-9]{1,2}(?:-[0-9]{1,2}(?:[ T](?:2[0-3]|[01]?[0-9])(?::[0-9]{1,2}(?::[0-9]{1,2}(?:\\.[0-9]*)?)?)?)?)?)?";
-const zonePattern = "[zZ]|[+-][0-9:]+|[a-zA-Z][a-zA-Z_]+(?:[/+-][a-zA-Z0-9_:+-]+)*";
-const momentPattern = `${clockPattern} ?(?:${zonePattern})?|[0-9]{4}-[0-9]{1,2}-[0-9]{1,2}[ T]`;
-
-/** Returns the condition that a string is an offset or the name of a time zone. */
-function isZone(sql: string): string {
-  return `CASE WHEN tutti_offset(${sql}) IS NULL THEN tutti_js_is_zone(${sql}) ELSE true END`;
-}
-
-/** Reads a date with or without a time of day and a zone. Fields are read with brackets, because `m.zone` would prefer a column `m`. */
-function momentOf(text: string, to: DataType, isTry: boolean): string {
-  const parts = `regexp_extract(${text}, '^(${clockPattern})[ T]?(${zonePattern}|)$', ['clock', 'zone'])`;
-  const hyphens = "strlen(m['clock']) - strlen(replace(m['clock'], '-', ''))";
-  const whole = `CASE WHEN ${hyphens} < 2 THEN m['clock'] || left('-01-01', 6 - 3 * (${hyphens})) WHEN regexp_matches(m['clock'], '[ T][0-9]+$') THEN m['clock'] || ':00' ELSE m['clock'] END`;
-  const clock = `${isTry ? "TRY_CAST" : "CAST"}(${whole} AS TIMESTAMP)`;
-  // The pattern takes any word for a zone, also "PM".
-  const isKnown = isZone("m['zone']");
-  const instant = `tutti_instant(${clock}, m['zone'])`;
-  const otherwise = isTry ? "NULL" : sqlErrorAbout("invalid-cast", "a timestamp has an unknown time zone", "m['zone']");
-  const moment =
-    to.kind === "timestampNtz"
-      ? `CASE WHEN CASE WHEN m['zone'] = '' THEN true ELSE ${isKnown} END THEN ${clock} ELSE ${otherwise} END`
-      : `CASE WHEN m['zone'] = '' THEN tutti_here(${clock}) ELSE ${isTry ? `CASE WHEN ${isKnown} THEN ${instant} END` : instant} END`;
-  return `list_extract(list_transform([${parts}], lambda m: ${moment}), 1)`;
 }
 
 /** Formats a value as Spark does: `[1, null]`, `{a -> 1}` for a map, `{1, x}` for a struct. */

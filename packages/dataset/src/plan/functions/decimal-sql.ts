@@ -2,8 +2,9 @@ import { asDecimal } from "../coercion.ts";
 import { decimalPrecisionMax, isIntegral, longType, type DecimalType } from "../data-type.ts";
 import type { SqlArgument } from "./function-entry.ts";
 import { sqlType } from "./sql-type.ts";
+import { withValues } from "./with-values.ts";
 
-type Operand = Pick<SqlArgument, "sql" | "type">;
+export type Operand = Pick<SqlArgument, "sql" | "type">;
 
 /** Returns the digits of a decimal as an integer: 123 for 1.23. */
 export function unscaled(value: Operand): string {
@@ -29,7 +30,7 @@ export function rescaled(digits: string, type: DecimalType): string {
   return `((${digits})::DECIMAL(38,0) * ${unitOf(type.scale)})::${sqlType(type)}`;
 }
 
-/** Returns an exact quotient, rounded half up: in 64 bits if the types allow it, else in 128 if the values do, else in JavaScript. */
+/** Returns an exact quotient, rounded half up: in 64 bits if the types or the values allow it, else in 128, else in JavaScript. */
 export function divideDecimals(a: Operand, b: Operand, type: DecimalType): string {
   const [dividend, divisor] = [asDecimal(a.type), asDecimal(b.type)];
   const shift = type.scale - dividend.scale + divisor.scale;
@@ -37,18 +38,68 @@ export function divideDecimals(a: Operand, b: Operand, type: DecimalType): strin
   if (shift < 0) return long;
   /** Digits that the computation adds to each argument. */
   const [topDigits, bottomDigits] = [Math.max(shift, dividend.scale), divisor.scale];
-  const digitsMax = Math.max(dividend.precision + topDigits, divisor.precision + bottomDigits, type.scale);
   const sign = `sign(${a.sql}) * sign(${b.sql})`;
-  if (digitsMax < narrowDigits && type.scale > 0) {
-    const top = `${narrowUnscaled(a.sql, dividend)} * ${powerOfTen(shift)}`;
-    return narrowRescaled(roundedQuotient(top, narrowUnscaled(b.sql, divisor), sign), type);
-  }
+  const narrow = divideInOneStep(a, b, { shift, type });
+  if (narrow[0]?.fits === "true AND true") return narrow[0].sql;
   const top = `${wideUnscaled(a.sql, dividend.scale)} * ${powerOfTen(shift)}::HUGEINT`;
   const wide = rescaled(roundedQuotient(top, wideUnscaled(b.sql, divisor.scale), sign), type);
   const bounds = [boundOf(a, topDigits), boundOf(b, bottomDigits)].filter((bound) => bound !== "true");
-  if (bounds.length === 0) return wide;
-  if (bounds.includes("false") || a.sql.length + b.sql.length > repeatedLengthMax) return long;
-  return `CASE WHEN ${bounds.join(" AND ")} THEN ${wide} ELSE ${long} END`;
+  if (a.sql.length + b.sql.length > repeatedLengthMax) return bounds.length === 0 ? wide : long;
+  const choices = [
+    ...narrow,
+    ...divideInTwoSteps(a, b, { shift, type }),
+    ...(bounds.length === 0 || bounds.includes("false") ? [] : [{ fits: bounds.join(" AND "), sql: wide }]),
+  ];
+  const otherwise = bounds.length === 0 ? wide : long;
+  return choices.length === 0
+    ? otherwise
+    : `CASE ${choices.map(({ fits, sql }) => `WHEN ${fits} THEN ${sql}`).join(" ")} ELSE ${otherwise} END`;
+}
+
+/** SQL that is right for the values that meet a condition. */
+interface Choice {
+  readonly fits: string;
+  readonly sql: string;
+}
+
+interface Division {
+  /** The digits that the dividend gains. */
+  readonly shift: number;
+  readonly type: DecimalType;
+}
+
+/** Divides in 64 bits. Empty: the types leave no room. */
+function divideInOneStep(a: Operand, b: Operand, { shift, type }: Division): readonly Choice[] {
+  const [top, bottom] = [narrowPart(a, shift), narrowPart(b, 0)];
+  if (top === undefined || bottom === undefined || type.scale === 0 || type.scale > narrowDigits) return [];
+  const digits = roundedQuotient(`${top.sql} * ${powerOfTen(shift)}`, bottom.sql, `sign(${a.sql}) * sign(${b.sql})`);
+  return [{ fits: `${top.fits} AND ${bottom.fits}`, sql: narrowRescaled(digits, type) }];
+}
+
+/** The same as a long division, for larger dividends. Each of its two steps adds half of the digits. */
+function divideInTwoSteps(a: Operand, b: Operand, { shift, type }: Division): readonly Choice[] {
+  const [first, second] = [Math.floor(shift / 2), Math.ceil(shift / 2)];
+  const [top, bottom] = [narrowPart(a, first), narrowPart(b, second)];
+  if (top === undefined || bottom === undefined || second > type.scale) return [];
+  const high = rescaled("tutti_n // tutti_d", { ...type, scale: type.scale - second });
+  const doubled = `tutti_n % tutti_d * (2 * ${powerOfTen(second)}::BIGINT) // tutti_d`;
+  const low = rescaled(withValues({ tutti_h: doubled }, "tutti_h - tutti_h // 2"), type);
+  const quotient = withValues(
+    { tutti_n: `${top.sql} * ${powerOfTen(first)}`, tutti_d: bottom.sql },
+    `${high}::${sqlType(type)} + ${low}`,
+  );
+  return [{ fits: `${top.fits} AND ${bottom.fits}`, sql: `${quotient}::${sqlType(type)}` }];
+}
+
+/** Returns the digits of a value in 64 bits, and the condition that they have room for more. undefined: hardly any value has. */
+function narrowPart({ sql, type }: Operand, addedDigits: number): Choice | undefined {
+  const { precision, scale } = asDecimal(type);
+  const room = narrowDigits - scale - Math.max(addedDigits, scale + 1);
+  if (room < 1) return undefined;
+  return {
+    sql: narrowUnscaled(sql, { precision: room + scale, scale }),
+    fits: room >= precision - scale ? "true" : `${sql} > -${powerOfTen(room)} AND ${sql} < ${powerOfTen(room)}`,
+  };
 }
 
 /** A choice repeats its arguments, which would multiply in a chain of operations. Longer ones get no choice. */

@@ -71,6 +71,22 @@ const parseUrl: Rewrite = ([url, part, key], { name }) => {
   );
 };
 
+const usualUrl = String.raw`https?://([a-z0-9]+(-+[a-z0-9]+)*\.)*[a-z][a-z0-9]*(:[0-9]+)?([/?]([\w!$&()*+,./:;=?@~-]|%[0-9a-fA-F]{2})*)?`;
+
+/** The parts of such a URL. */
+const usualUrlParts: ReadonlyMap<unknown, string> = new Map([
+  ["HOST", "regexp_extract($1, '^https?://([^/?:]+)', 1)"],
+  ["PATH", "regexp_extract($1, '^https?://[^/?]+([^?]*)', 1)"],
+  ["QUERY", "CASE WHEN contains($1, '?') THEN substr($1, strpos($1, '?') + 1) END"],
+]);
+
+function urlPart(isTry: boolean): FunctionSql {
+  return (args) => {
+    const [quick, exact] = [usualUrlParts.get(args[1]?.literal), `tutti_js_url_part($1, $2, ${isTry})`];
+    return fill(quick === undefined ? exact : `if(regexp_full_match($1, '${usualUrl}'), ${quick}, ${exact})`, args);
+  };
+}
+
 /** `format_number` with a pattern instead of a number of digits. */
 const byPattern: Rewrite = ([value, pattern]) => {
   if (pattern.type.kind !== "string") return undefined;
@@ -105,7 +121,7 @@ function parsing(prefix: "" | "try_"): readonly FunctionEntry[] {
     }),
     defineRewrite(`${prefix}to_binary`, ["string string!?", toBinary]),
     defineRewrite(`${prefix}parse_url`, ["string string string?", parseUrl]),
-    defineFunction(`${prefix}url_part`, ["string string", stringType, `tutti_js_url_part($1, $2, ${isTry})`], {
+    defineFunction(`${prefix}url_part`, ["string string", stringType, urlPart(isTry)], {
       nulls: "always",
       visibility: "internal",
       spark: `${prefix}parse_url`,

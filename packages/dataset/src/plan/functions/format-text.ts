@@ -21,7 +21,8 @@ export function formatNumber([value, digits]: readonly SqlArgument[]): string {
 
 /** The engine formats doubles only, which have fewer digits. */
 function exactText(value: SqlArgument, digits: number): string {
-  const rounded = isIntegral(value.type) ? value.sql : roundNumber(value, String(digits), "even");
+  if (isIntegral(value.type)) return `format('{:,}${digits === 0 ? "" : `.${"0".repeat(digits)}`}', ${value.sql})`;
+  const rounded = roundNumber(value, String(digits), "even");
   const text = `((${rounded})::DECIMAL(38,${digits}))::VARCHAR`;
   const whole = `split_part(ltrim(t, '-'), '.', 1)`;
   const grouped = `ltrim(reverse(regexp_replace(reverse(CASE WHEN ${whole} = '' THEN '0' ELSE ${whole} END), '([0-9]{3})', '\\1,', 'g')), ',')`;

@@ -109,6 +109,9 @@ function replace(args: readonly SqlArgument[]): string {
   const parsed = literalRegex(args[1]);
   const by = args[2]?.literal;
   const pieces = parsed !== undefined && typeof by === "string" ? parseReplacement(by, parsed) : undefined;
+  const plain = plainTextOf(args[1]);
+  if (plain !== undefined && pieces?.every((piece) => typeof piece === "string") === true)
+    return `replace(${args[0]?.sql}, ${sqlText(plain)}, ${sqlText(pieces.join(""))})`;
   const isForEngine = pieces?.every((piece) => typeof piece === "string" || piece < 10) === true;
   const text = pieces?.map((piece) => (typeof piece === "string" ? piece.replaceAll("\\", "\\\\") : `\\${piece}`));
   return regex({
@@ -120,8 +123,12 @@ function replace(args: readonly SqlArgument[]): string {
   });
 }
 
-/** A pattern that only matches itself. */
-const plainText = /^[\w ,;:/\t-]+$/;
+/** Returns the only string that a literal pattern matches. undefined: it may match others. */
+function plainTextOf(pattern: SqlArgument | undefined): string | undefined {
+  const text = pattern?.literal;
+  const isPlain = typeof text === "string" && /^(?:[\w \t!"#%&',/:;<=>@`~-]|\\[!-/:-@[-^{-~])+$/.test(text);
+  return isPlain ? text.replaceAll(/\\(.)/g, "$1") : undefined;
+}
 
 function split([value, pattern, limit]: readonly SqlArgument[]): string {
   if (value === undefined || pattern === undefined) return "NULL";
@@ -132,10 +139,10 @@ function split([value, pattern, limit]: readonly SqlArgument[]): string {
     js: "tutti_js_split",
     engine: (text) => {
       if (!isAll) return undefined;
-      const isPlain = typeof pattern.literal === "string" && plainText.test(pattern.literal);
-      return isPlain
-        ? `string_split(${value.sql}, ${sqlText(pattern.literal)})`
-        : `regexp_split_to_array(${value.sql}, ${text})`;
+      const plain = plainTextOf(pattern);
+      return plain === undefined
+        ? `regexp_split_to_array(${value.sql}, ${text})`
+        : `string_split(${value.sql}, ${sqlText(plain)})`;
     },
     countsEmpty: true,
   });

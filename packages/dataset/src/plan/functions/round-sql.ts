@@ -1,10 +1,23 @@
-import type { SqlArgument } from "./function-entry.ts";
+import type { Operand } from "./decimal-sql.ts";
+import { withValues } from "./with-values.ts";
 
 /** With so many digits, all values below 1e-6 are rounded to 0. */
 const shortDigitsMax = 5;
 
 /** Rounds a number to a number of digits after the point, which may be negative. A tie goes away from zero, or to the even digit. */
-export function roundNumber({ sql, type }: SqlArgument, digits: string, ties: "up" | "even"): string {
+export function roundNumber({ sql, type }: Operand, digits: string, ties: "up" | "even"): string {
+  const exact = roundExactly({ sql, type }, digits, ties);
+  const count = Number(digits.replaceAll(/[()]/g, ""));
+  if ((type.kind !== "double" && type.kind !== "float") || !(count >= -3 && count <= 15)) return exact;
+  const [shift, back] = count < 0 ? [`/ 1e${-count}`, `* 1e${-count}`] : [`* 1e${count}`, `/ 1e${count}`];
+  // Below 1e12, the product differs from the shifted shortest text by less than 0.001. The sum turns -0.0 into 0.0.
+  const isFarFromTie = "abs(tutti_r - round(tutti_r)) < 0.499e0 AND abs(tutti_r) < 1e12";
+  const quick = `CASE WHEN ${isFarFromTie} THEN round(tutti_r) ${back} + 0e0 END`;
+  return `coalesce(${withValues({ tutti_r: `(${sql})::DOUBLE ${shift}` }, quick)}, ${exact})`;
+}
+
+/** Like {@link roundNumber}, without its short cut for doubles that are far from a tie. */
+export function roundExactly({ sql, type }: Operand, digits: string, ties: "up" | "even"): string {
   const name = ties === "even" ? "system.main.round_even" : "round";
   if (type.kind !== "double" && type.kind !== "float") return `${name}(${sql}, ${digits})`;
   // Spark widens a float, and rounds the shortest text of the double: 2.675 is not 2.67499….

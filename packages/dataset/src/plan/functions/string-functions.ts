@@ -14,6 +14,7 @@ import { formatString } from "./format-text.ts";
 import {
   defineFunction,
   defineRewrite,
+  fill,
   unlessNull,
   type Arguments,
   type Coerce,
@@ -27,6 +28,7 @@ import {
 import { onBytes } from "./on-bytes.ts";
 import { sqlError, sqlErrorAbout } from "./sql-type.ts";
 import { call, cast, constantText, when, type Term } from "./term.ts";
+import { withValues } from "./with-values.ts";
 
 const returning =
   (type: DataType) =>
@@ -54,12 +56,18 @@ function isCount(arg: SqlArgument | undefined, least: number): boolean {
   return typeof arg?.literal === "number" && arg.literal >= least;
 }
 
+function substringIndex(args: readonly SqlArgument[]): string {
+  const [, mark, count] = args.map(({ literal }) => literal);
+  const isOnePart = typeof mark === "string" && mark !== "" && (count === 1 || count === -1);
+  return fill(isOnePart ? "split_part($*)" : "tutti_substring_index($*)", args);
+}
+
 /** Pads a text to a length, or cuts it. An empty padding only cuts. */
 const pad =
   (name: "lpad" | "rpad"): FunctionSql =>
   ([value, length, filler]) => {
-    const fill = filler?.sql ?? "' '";
-    return `CASE WHEN ${length?.sql} <= 0 THEN '' WHEN ${fill} = '' THEN left(${value?.sql}, ${length?.sql}) ELSE ${name}(${value?.sql}, ${length?.sql}, ${fill}) END`;
+    const padding = filler?.sql ?? "' '";
+    return `CASE WHEN ${length?.sql} <= 0 THEN '' WHEN ${padding} = '' THEN left(${value?.sql}, ${length?.sql}) ELSE ${name}(${value?.sql}, ${length?.sql}, ${padding}) END`;
   };
 
 /** A backslash escapes a wildcard. */
@@ -77,8 +85,17 @@ const like =
 
 const trimmed =
   (name: "trim" | "ltrim" | "rtrim"): FunctionSql =>
-  ([value, characters]) =>
-    characters === undefined ? `${name}(${value?.sql}, ' ')` : `${name}(${value?.sql}, ${characters.sql})`;
+  (args) => {
+    const isOfSpaces = args.length === 1;
+    if (!isOfSpaces && typeof args[1]?.literal !== "string") return fill(`${name}($*)`, args);
+    const [starts, ends] = isOfSpaces
+      ? ["starts_with($1, ' ')", "ends_with($1, ' ')"]
+      : ["contains($2, left($1, 1))", "contains($2, right($1, 1))"];
+    const isPadded = { trim: `${starts} OR ${ends}`, ltrim: starts, rtrim: ends }[name];
+    // With one argument the engine is twice as fast, but also removes the spaces beyond ASCII.
+    const rest = isOfSpaces ? `if(${isAscii("$1")}, ${name}($1), ${name}($1, ' '))` : `${name}($*)`;
+    return fill(`CASE WHEN ${isPadded} THEN ${rest} ELSE $1 END`, args);
+  };
 
 /**
  * Leaves texts to JavaScript that have letters for which the engine's answer differs: it maps each letter to one letter, while
@@ -240,7 +257,7 @@ export const stringFunctions: readonly FunctionEntry[] = [
       `(substr(${value?.sql}, 1, ${start?.sql} - 1) || ${by?.sql} || substr(${value?.sql}, ${start?.sql} + ${length === undefined ? `length(${by?.sql})` : `CASE WHEN ${length.sql} < 0 THEN length(${by?.sql}) ELSE ${length.sql} END`}))`,
     { rewrite: onBytes(true) },
   ),
-  text("substring_index", "string string int", unlessNull("tutti_substring_index($1, $2, $3)")),
+  text("substring_index", "string string int", unlessNull(substringIndex)),
   text(
     "split_part",
     "string string int",
@@ -257,13 +274,16 @@ export const stringFunctions: readonly FunctionEntry[] = [
     "binary|string",
     // Lines have 76 characters, as in MIME.
     ([value]) =>
-      `rtrim(regexp_replace(to_base64(${bytesOf(value)}), '(.{76})', '\\1' || chr(13) || chr(10), 'g'), chr(13) || chr(10))`,
+      withValues(
+        { v: `to_base64(${bytesOf(value)})` },
+        `if(strlen(v) <= 76, v, rtrim(regexp_replace(v, '(.{76})', '\\1' || chr(13) || chr(10), 'g'), chr(13) || chr(10)))`,
+      ),
   ),
   // Other characters are skipped, and the marks at the end may be missing.
   defineFunction("unbase64", [
     "string",
     binaryType,
-    `list_transform([rtrim(regexp_replace($1, '[^A-Za-z0-9+/=]', '', 'g'), '=')], lambda v: CASE WHEN contains(v, '=') THEN ${sqlErrorAbout("invalid-value", "base64 must have its padding at the end", "v")} ELSE from_base64(rpad(v, ((length(v) + 3) // 4 * 4)::INTEGER, '=')) END)[1]`,
+    `CASE WHEN strlen($1) % 4 = 0 AND regexp_full_match($1, '[A-Za-z0-9+/]*={0,2}') THEN from_base64($1) ELSE list_transform([rtrim(regexp_replace($1, '[^A-Za-z0-9+/=]', '', 'g'), '=')], lambda v: CASE WHEN contains(v, '=') THEN ${sqlErrorAbout("invalid-value", "base64 must have its padding at the end", "v")} ELSE from_base64(rpad(v, ((length(v) + 3) // 4 * 4)::INTEGER, '=')) END)[1] END`,
   ]),
   defineFunction("encode", [
     "string string",

@@ -5,7 +5,7 @@ import { typeText, type Field } from "../../../plan/data-type.ts";
 import type { ArrowLayout } from "../../rows/arrow-layout.ts";
 import { fromStoredNumber, unchanged } from "../../rows/map-scalars.ts";
 import { createDecimal, createInterval, createTimestamp } from "../../rows/values.ts";
-import { decimalColumn, microsOfNanos, timeOfDay } from "../row-format.ts";
+import { decimalColumn, microsOfNanos, structReader, timeOfDay } from "../row-format.ts";
 
 /** The ids of Arrow's `Type` that a type of frames does not imply. */
 const ids = { decimal: 7, date: 8, time: 9, timestamp: 10, duration: 18 } as const;
@@ -89,13 +89,13 @@ function plainReader(column: ArrowColumn, { name, type }: Target): ValueAt {
       const entryAt = (at: number): readonly [unknown, unknown] => [keyAt(at), valueAt(at)];
       return (row) => mapOfEntries(valuesBetween(entryAt, startOf(row), startOf(row + 1)), name);
     }
-    case "struct": {
-      const fields = type.fields.map(
-        (field, index) =>
-          [field.name, arrowReader(child(column, index), { name: name || field.name, type: field.type })] as const,
+    case "struct":
+      return structReader(
+        type.fields.map((field, index) => ({
+          name: field.name,
+          read: arrowReader(child(column, index), { name: name || field.name, type: field.type }),
+        })),
       );
-      return (row) => Object.fromEntries(fields.map(([field, valueAt]) => [field, valueAt(row)]));
-    }
     default: {
       const convert = fromStoredNumber(type, name) ?? unchanged;
       return (row) => convert((values as Float64Array)[row]);
@@ -132,7 +132,11 @@ const wholeBytesMax = 1024 * 1024;
 /** Decodes a column of ASCII at once, which takes a tenth of the time. Its characters are where their bytes are. */
 function stringReader({ values, length }: ArrowColumn, startOf: (row: number) => number): ValueAt {
   const [bytes, start, end] = [values as Uint8Array, startOf(0), startOf(length)];
-  const whole = end - start <= wholeBytesMax ? utf8.decode(bytes.subarray(start, end)) : "";
+  if (end - start > wholeBytesMax) {
+    const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+    return (row) => buffer.toString("utf8", startOf(row), startOf(row + 1));
+  }
+  const whole = utf8.decode(bytes.subarray(start, end));
   return whole.length === end - start
     ? (row) => whole.slice(startOf(row) - start, startOf(row + 1) - start)
     : (row) => utf8.decode(bytes.subarray(startOf(row), startOf(row + 1)));

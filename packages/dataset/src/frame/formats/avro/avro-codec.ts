@@ -7,6 +7,7 @@ import { isObject } from "../../../formats/json/json-values.ts";
 import { arrayOf, isNumeric, mapOf, nullType, stringType, typeText, type DataType } from "../../../plan/data-type.ts";
 import { fitsType } from "../../rows/rows-in-memory.ts";
 import { scalarKindOf } from "../../rows/values.ts";
+import { structReader } from "../row-format.ts";
 import { avroScalar, type AvroField, type AvroNode, type AvroScalar, type AvroSchema } from "./avro-scalars.ts";
 
 /** An Avro type with its conversions from and to the values of frames. */
@@ -156,8 +157,12 @@ function recordOf(node: AvroNode, scope: Scope): AvroCodec {
       fields.map(({ codec }) => codec.wire),
       scope.nextName(),
     ),
-    decode: (stored) =>
-      Object.fromEntries(fields.map(({ name, key, codec }) => [name, codec.decode((stored as Stored)[key])])),
+    decode: structReader(
+      fields.map(({ name, key, codec }) => ({
+        name,
+        read: (stored: unknown) => codec.decode((stored as Stored)[key]),
+      })),
+    ),
     encode(value) {
       if (!isObject(value) || value instanceof Map || scalarKindOf(value) !== undefined)
         misfit(value, "a struct", scope);
@@ -235,7 +240,7 @@ function unionOf(branches: readonly AvroCodec[], scope: Scope): AvroCodec {
       one.wire === "null" ? "null" : wireRecord([one.wire], members.find(({ codec }) => codec === one)?.key ?? ""),
     ),
     decode: orNull((stored) => {
-      const member = members.find(({ key }) => key in (stored as Stored));
+      const member = members.length === 1 ? only : members.find(({ key }) => key in (stored as Stored));
       return valueOf(member, member?.codec.decode(((stored as Stored)[member.key] as Stored)["f0"]));
     }),
     encode: orNull((value) => {

@@ -1,7 +1,8 @@
-import { decodeJson } from "../../codecs/decode-json.ts";
+import { decodeJson, isPlainString } from "../../codecs/decode-json.ts";
 import type { JsonOptions } from "../../codecs/json-codec.ts";
 import { structSql } from "../../codecs/map-parts.ts";
 import { fieldsOf, typeText, type DataType } from "../../data-type.ts";
+import { withValues } from "../with-values.ts";
 import { withQuotedDecimals } from "./json-decimals.ts";
 import { validJson } from "./json-path.ts";
 import { sqlErrorAbout, sqlType } from "../sql-type.ts";
@@ -17,7 +18,10 @@ export function fromJsonSql(text: string, type: DataType, options: JsonOptions):
     json = `list_transform([${json}], lambda j: CASE json_type(j) WHEN 'OBJECT' THEN '[' || j || ']' ELSE j END)[1]`;
   const prepared = withQuotedDecimals(json, type);
   const fail = options["mode"] === "failfast" ? misfit : undefined;
-  const value = `list_transform([(${prepared})::JSON], lambda j0: ${decodeJson("j0", type, { options, fail })})[1]`;
+  const value = withValues(
+    { j0: prepared },
+    decodeJson(isPlainString(type) ? "(j0 ->> '$')" : "j0", type, { options, fail }),
+  );
   if (fail === undefined && type.kind !== "struct") return value;
   const nulls = fieldsOf(type).map((field) => `NULL::${sqlType(field.type)}`);
   return `coalesce(${value}, CASE WHEN trim(${text}) <> '' THEN ${fail?.(text, type) ?? structSql(fieldsOf(type), nulls)} END)`;

@@ -6,6 +6,7 @@ import type { JsonOptions } from "../../codecs/json-codec.ts";
 import { arrayOf, intType, isNested, isVariant, someType, stringType, type DataType } from "../../data-type.ts";
 import { sparkTypeText } from "../../parse/parse-type.ts";
 import type { Resolved } from "../../resolved-plan.ts";
+import { withValues } from "../with-values.ts";
 import { fromJsonSql } from "./from-json.ts";
 import {
   defineFunction,
@@ -78,6 +79,17 @@ function packedOptions(literal: unknown): JsonOptions {
   return typeof literal === "string" ? (JSON.parse(literal) as JsonOptions) : {};
 }
 
+/** If a call reads a field of `from_json`, lets that convert no other. In the mode FAILFAST, the others must still fail. */
+export function withUsedJsonField<Call extends Extract<Resolved, { kind: "call" }>>(read: Call): Call {
+  const [parse, name] = read.args;
+  if (read.name !== "get_field" || parse?.kind !== "call" || parse.name !== "from_json") return read;
+  if (parse.type.kind !== "struct" || packedOptions(literalValue(parse.args[2]))["mode"] === "failfast") return read;
+  const fields = parse.type.fields.filter((field) => field.name === literalValue(name));
+  return fields.length === 1
+    ? { ...read, args: read.args.with(0, { ...parse, type: { ...parse.type, fields } }) }
+    : read;
+}
+
 function optionsOnSpark(packed: Resolved | undefined): readonly Term[] {
   return packed === undefined ? [] : [call("map", ...Object.entries(packedOptions(literalValue(packed))).flat())];
 }
@@ -137,8 +149,9 @@ export const jsonFunctions: readonly FunctionEntry[] = [
 ];
 
 function ifJson(kind: "ARRAY" | "OBJECT", read: (json: string) => string): FunctionSql {
-  return ([text]) => {
-    const json = validJson(`${text?.sql}`);
-    return `CASE WHEN json_type(${json}) = '${kind}' THEN ${read(json)} END`;
-  };
+  return ([text]) =>
+    withValues(
+      { j0: validJson(`${text?.sql}`) },
+      `CASE WHEN if(starts_with(j0, '${kind === "ARRAY" ? "[" : "{"}'), true, json_type(j0) = '${kind}') THEN ${read("j0")} END`,
+    );
 }

@@ -1,4 +1,5 @@
 // If an object has a key twice, Spark takes the last value. The engine takes the first one for a struct, and returns NULL for a map.
+import { escapeRegExp } from "../../../base/escape-reg-exp.ts";
 import type { Schema } from "../../data-type.ts";
 import { sqlText } from "../sql-type.ts";
 
@@ -7,17 +8,23 @@ import { sqlText } from "../sql-type.ts";
  * long as parsing, so a regular expression selects the rows that may need it.
  */
 export function fieldsIn(json: string, fields: Schema, structure: string): string {
-  const keys = fields.map(({ name }) => `"${name.replaceAll(/[\\^$.*+?()[\]{}|]/g, String.raw`\$&`)}"\\s*:`);
+  const keys = fields.map(({ name }) => `"${escapeRegExp(name)}"\\s*:`);
   const mayRepeat = sqlText(`(?s)${[...keys.map((key) => `${key}.*${key}`), escapedKey].join("|")}`);
-  const unique = `CASE WHEN regexp_matches(${json}, ${mayRepeat}) THEN to_json(${membersOf(json)}) ELSE ${json} END`;
-  return `CASE WHEN regexp_matches(${json}, '^\\s*[{]') THEN json_transform(${unique}, ${structure}) END`;
+  // For few keys, searches are faster still.
+  const hints = fields.map(({ name }) => `${json} LIKE ${sqlText(`%"${name}"%"${name}"%`)}`);
+  const matches = `regexp_matches(${json}, ${mayRepeat})`;
+  const needsLast =
+    hints.length > 2 ? matches : `if(${[...hints, `contains(${json}, '\\')`].join(" OR ")}, ${matches}, false)`;
+  const unique = `CASE WHEN ${needsLast} THEN to_json(${membersOf(json)})::VARCHAR ELSE ${json}::VARCHAR END`;
+  const isObject = `if(starts_with(${json}, '{'), true, regexp_matches(${json}, '^\\s*[{]'))`;
+  return `CASE WHEN ${isObject} THEN json_transform(${unique}, ${structure}) END`;
 }
 
 const escapedKey = String.raw`\\[^"]*"\s*:`;
 
-/** Returns the members of an object as a map of JSON values. NULL: the JSON is no object. */
-export function membersOf(json: string): string {
-  const read = (object: string): string => `json_transform(${object}, '"MAP(VARCHAR, JSON)"')`;
+/** Returns the members of an object as a map. NULL: the JSON is no object. */
+export function membersOf(json: string, structure: string = `'"MAP(VARCHAR, JSON)"'`): string {
+  const read = (object: string): string => `json_transform(${object}, ${structure})`;
   return `coalesce(${read(json)}, ${read(withLastValues(json))})`;
 }
 

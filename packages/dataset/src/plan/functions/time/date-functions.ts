@@ -11,6 +11,7 @@ import {
   type DataType,
 } from "../../data-type.ts";
 import { compileCast } from "../compile-cast.ts";
+import { withValues } from "../with-values.ts";
 import { formatDate } from "./format-date.ts";
 import {
   defineFunction,
@@ -28,8 +29,19 @@ import { parseDate } from "./parse-date.ts";
 import { sqlErrorAbout } from "../sql-type.ts";
 import { call, cast, constant, constantText, literalValue, when, type Term } from "../term.ts";
 
+/** The engine would ask for the rules of the zone even in UTC, which takes four times as long. */
 const part = (name: string, sql: string, params: string = "moment"): FunctionEntry =>
-  defineFunction(name, [params, intType, `(${sql})::INTEGER`]);
+  defineFunction(name, [
+    params,
+    intType,
+    (args) => {
+      const inUtc = sql.replace("$1", () => "make_timestamp(epoch_us($1))");
+      return fill(
+        args[0]?.type.kind === "timestamp" ? `if(tutti_is_utc(), ${inUtc}, ${sql})::INTEGER` : `(${sql})::INTEGER`,
+        args,
+      );
+    },
+  ]);
 
 const day = (name: string, params: string, sql: FunctionSql | string): FunctionEntry =>
   defineFunction(name, [params, dateType, sql]);
@@ -106,7 +118,8 @@ export const dateFunctions: readonly FunctionEntry[] = [
   defineFunction("current_timestamp now", ["", timestampType, "now()"], { volatility: "clock" }),
   defineFunction("localtimestamp", ["", timestampNtzType, "now()::TIMESTAMP"], { volatility: "clock" }),
   defineFunction("current_timezone", ["", stringType, "current_setting('TimeZone')"]),
-  part("year", "year($1)"),
+  // The engine numbers the years before 1 differently with and without a zone.
+  defineFunction("year", ["moment", intType, "year($1)::INTEGER"]),
   part("quarter", "quarter($1)"),
   part("month", "month($1)"),
   part("day dayofmonth", "day($1)"),
@@ -127,7 +140,10 @@ export const dateFunctions: readonly FunctionEntry[] = [
     "timestamp timestamp boolean?",
     doubleType,
     ([a, b, isRounded]) => {
-      const months = `tutti_months_between((${a?.sql})::TIMESTAMP, (${b?.sql})::TIMESTAMP)`;
+      const months = withValues(
+        { tutti_a: `(${a?.sql})::TIMESTAMP`, tutti_b: `(${b?.sql})::TIMESTAMP` },
+        "tutti_months_between(tutti_a, tutti_b)",
+      );
       const rounded = `round(${months}, 8)`;
       return isRounded === undefined
         ? rounded

@@ -1,4 +1,5 @@
 import { DatasetError } from "../../../base/dataset-error.ts";
+import { escapeRegExp } from "../../../base/escape-reg-exp.ts";
 import { patternParts, unknownLetters, type PatternPart } from "./date-pattern.ts";
 import { engineFormat } from "./format-date.ts";
 import { sqlText } from "../sql-type.ts";
@@ -97,7 +98,7 @@ export function grammarOf(java: string, isLenient: boolean): Grammar {
   const pattern = patternParts(java).map((part, index, parts) => {
     if (part.kind === "open" || part.kind === "close") return part.kind === "open" ? "(?:" : ")?";
     if (part.kind === "text") {
-      const text = part.text.replaceAll(/[\\^$.*+?()[\]{}|]/g, String.raw`\$&`);
+      const text = escapeRegExp(part.text);
       return isLenient ? text.replaceAll(/\s+/g, String.raw`\s+`) : text;
     }
     const isSeparated = [parts[index - 1], parts[index + 1]].every(
@@ -129,11 +130,27 @@ export function parseDate(value: string, java: string, type: MomentType): string
   const fixed = fixedWidth(patternParts(java));
   if (fixed !== undefined) {
     // The engine skips blanks at both ends.
-    const isWhole = `length(${value}) = ${fixed.width} AND trim(${value}, ' ') = ${value}`;
+    const isWhole = `length(${value}) = ${fixed.width} AND NOT starts_with(${value}, ' ') AND NOT ends_with(${value}, ' ')`;
     const clock = `CASE WHEN ${isWhole} THEN try_strptime(${value}, ${sqlText(fixed.format)}) END`;
     return momentOf(`(${clock})`, false, type);
   }
-  return parseByGrammar(value, grammarOf(java, false), type);
+  const grammar = grammarOf(java, false);
+  const [quick, exact] = [parseByEngine(value, java, type), parseByGrammar(value, grammar, type)];
+  if (quick === undefined) return exact;
+  return `CASE WHEN regexp_matches(${value}, ${sqlText(`(?i)${grammar.source}`)}) THEN coalesce(${quick}, ${exact}) END`;
+}
+
+/** Reads a string that the grammar accepts, if the pattern has only usual fields with separators. NULL: the grammar must read it. */
+function parseByEngine(value: string, java: string, type: MomentType): string | undefined {
+  const [, local = "", offset] = /^(.*?)(X{1,3})?$/s.exec(java) ?? [];
+  const isUsual = /^(?:(?:yyyy|M{1,4}|dd?|HH?|hh?|mm?|ss?|SSS|S{6}|a)(?:[ ,./:-]+|'[TZ]'|$))+$/.test(local);
+  if (!isUsual || !java.includes("y") || java.includes("h") !== java.includes("a") || /H.*h|h.*H|M[^M]+M/.test(java))
+    return undefined;
+  const format = patternParts(local).map(engineFormat).join("");
+  if (offset === undefined) return momentOf(`try_strptime(${value}, ${sqlText(format)})`, false, type);
+  return type === "TIMESTAMPTZ"
+    ? `make_timestamptz(epoch_us(try_strptime(${value}, ${sqlText(`${format}Z`)})))`
+    : undefined;
 }
 
 /** Like {@link parseDate}, with the lenient grammar, or for a pattern of C. As in C, a missing year is 1900, and `yy` starts at 1969. */
@@ -163,7 +180,7 @@ export function parseDateOfFile(value: string, pattern: string, type: MomentType
   return `CASE WHEN regexp_matches(${value}, ${sqlText(`(?i)${grammar.source}`)}) THEN coalesce(${ways.join(", ")}) END`;
 }
 
-function parseByGrammar(value: string, { source, roles, isLenient }: Grammar, type: MomentType): string {
+export function parseByGrammar(value: string, { source, roles, isLenient }: Grammar, type: MomentType): string {
   const names = roles.map((role) => `'${role}'`).join(", ");
   const fields = `regexp_extract(${value}, ${sqlText(`(?i)${source}`)}, [${names}])`;
   const read = clockOf(new Set(roles), isLenient);
