@@ -1,9 +1,13 @@
+import { readdirSync, readFileSync } from "node:fs";
 import type { Plugin } from "esbuild";
 import { joinChunks, packageConfig } from "../../tsup.base.ts";
 
-/** DuckDB's API is CommonJS, and an ES module has no `require`. This turns its calls for other packages into imports. */
-const importRequired: Plugin = {
-  name: "import-required",
+/**
+ * DuckDB's API is CommonJS, and an ES module has no `require`. This turns its calls for other packages into imports,
+ * and its exports into constants, which would otherwise be chains of getters.
+ */
+const engineApi: Plugin = {
+  name: "engine-api",
   setup(build) {
     const namespace = "required";
     build.onResolve({ filter: /^(?:os|@duckdb\/node-bindings)$/ }, ({ path, kind }) =>
@@ -12,6 +16,20 @@ const importRequired: Plugin = {
     build.onLoad({ filter: /./, namespace }, ({ path }) => ({
       contents: `import all from "${path}"; module.exports = all;`,
     }));
+    build.onResolve({ filter: /^@duckdb\/node-api$/ }, ({ path, kind }) =>
+      kind === "require-call" ? undefined : { path, namespace: "named" },
+    );
+    build.onLoad({ filter: /./, namespace: "named" }, ({ path }) => {
+      const folder = `node_modules/${path}/lib`;
+      const names = readdirSync(folder, { recursive: true, encoding: "utf8" })
+        .filter((file) => file.endsWith(".js"))
+        .flatMap((file) => readFileSync(`${folder}/${file}`, "utf8").match(/(?<=\bexports(?:\.|, "))[a-z]\w*/gi) ?? []);
+      const exports = [...new Set(names)]
+        .filter((name) => name !== "default")
+        .sort()
+        .map((name) => `export const ${name} = /* @__PURE__ */ Reflect.get(api, "${name}");`);
+      return { contents: `const api = require("${path}");\n${exports.join("\n")}`, resolveDir: "." };
+    });
   },
 };
 
@@ -31,7 +49,7 @@ export default packageConfig({
     "src/worker.ts",
     "src/znodes/index.ts",
   ],
-  esbuildPlugins: [importRequired, joinChunks(/(?:worker|main|frame-output)\.ts$/)],
+  esbuildPlugins: [engineApi, joinChunks(/(?:worker|main|frame-output)\.ts$/)],
   // Their licences are in NOTICE. DuckDB's API has almost 200 files, which take longer to load than a small query runs. Only `spark` and
   // Avro use the others, so that other programs neither install nor load them.
   bundled: [/^@duckdb\//, /^@bufbuild\/protobuf/, /^@connectrpc\//, /^@uwdata\//, /^snappyjs$/],

@@ -552,6 +552,12 @@ export const suites: readonly Suite[] = [
   },
   {
     kind: "bench",
+    name: "functions",
+    about: "the CPU time of every function and of the common casts, beside DuckDB's nearest SQL",
+    program: "packages/dataset/bench/everyday/functions.ts",
+  },
+  {
+    kind: "bench",
     name: "failover",
     about: "the time without commits after a leader fails",
     program: "packages/consensus/bench/failover.ts",

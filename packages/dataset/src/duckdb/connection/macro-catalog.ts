@@ -8,18 +8,17 @@ const statements: ReadonlyMap<string, string> = new Map(
   [...macros, ...stableMathMacros, ...temporalCastMacros].map((statement) => [nameOf(statement), statement]),
 );
 
+const standIns: readonly string[] = stableMathMacros.map(nameOf);
+
 /** Functions of the engine that call one of our stand-ins, or run a string that may. */
 const indirectCallers: readonly string[] = ["geomean", "geometric_mean", "query", "json_execute_serialized_sql"];
 
-const mention = new RegExp(
-  String.raw`\b(?:tutti_\w+|${[...stableMathMacros.map(nameOf), ...indirectCallers].join("|")})\b`,
-  "gi",
-);
+const mention = new RegExp(String.raw`\b(?:tutti_\w+|${[...standIns, ...indirectCallers].join("|")})\b`, "gi");
 
 /** Returns the names of the macros that SQL may call. Any mention counts, also in a string. */
 export function macrosOf(sql: string): readonly string[] {
   return Array.from(new Set(sql.match(mention)), (word) => word.toLowerCase())
-    .flatMap((word) => (indirectCallers.includes(word) ? [...statements.keys()] : word))
+    .flatMap((word) => (indirectCallers.includes(word) ? standIns : word))
     .filter((word) => statements.has(word));
 }
 

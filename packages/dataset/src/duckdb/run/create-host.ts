@@ -19,24 +19,33 @@ export function createHost(connections: ContextConnections, scans: ScanFinder): 
   const { connect, tableOf, taskOptions, isRemote } = connections;
   const find: EngineHost["find"] = async (scan, connection) =>
     plannedTableOf(scan)?.found ?? (await scans.find(scan, connection));
-  const compile: Compile = async (plan, connection, { isWide = false, run } = {}) => {
+  const compile: Compile = async (plan, connection, { isWide = false, isAsWritten = false, onRewrite, run } = {}) => {
     if (run !== undefined) lendJsFunctions(plan, connection);
     const { leaf, scans: found } = await openLeaves(plan, { connection, run, find, tableOf });
-    const statistics = mayRewrite(plan) ? await statisticsOfScans(found, connection) : undefined;
-    return compilePlan(statistics === undefined ? plan : rewritePlan(plan, statistics), { leaf, isWide });
+    const statistics = !isAsWritten && mayRewrite(plan) ? await statisticsOfScans(found, connection) : undefined;
+    return compilePlan(statistics === undefined ? plan : rewritePlan(plan, statistics, onRewrite), { leaf, isWide });
   };
   const withConnection: EngineHost["withConnection"] = (use, scope) => useConnection(connect(scope), use);
 
   /** Queries that group or sort overflow before their first rows, and run again. A later overflow is an error. */
   const start = async <T>(source: SqlSource, { connection, run, use }: StartParts<T>): Promise<T> => {
     if (run.onProgress !== undefined) await connection.followProgress(run.onProgress);
-    return await withRoom(async (isWide) => {
-      const sql = "kind" in source ? await compile(source, connection, { isWide, run }) : source.sql;
-      // Tells regular expressions in JavaScript when they must stop.
-      const deadline =
-        run.scope.deadline < Infinity && sql.includes("tutti_deadline()") ? run.scope.deadline : undefined;
-      if (deadline !== undefined) await connection.run(`SET VARIABLE tutti_deadline = ${Math.ceil(deadline)}`);
-      return await use(sql, connection);
+    let isRewritten = false;
+    const onRewrite = (): void => void (isRewritten = true);
+    const attempt = (isAsWritten: boolean): Promise<T> =>
+      withRoom(async (isWide) => {
+        const sql =
+          "kind" in source ? await compile(source, connection, { isWide, isAsWritten, onRewrite, run }) : source.sql;
+        // Tells regular expressions in JavaScript when they must stop.
+        const deadline =
+          run.scope.deadline < Infinity && sql.includes("tutti_deadline()") ? run.scope.deadline : undefined;
+        if (deadline !== undefined) await connection.run(`SET VARIABLE tutti_deadline = ${Math.ceil(deadline)}`);
+        return await use(sql, connection);
+      });
+    return await attempt(false).catch((thrown: unknown) => {
+      // Statistics can mislead, and a rewritten query may keep values that cannot spill.
+      if (isRewritten && fromEngine(thrown).code === "out-of-memory") return attempt(true);
+      throw thrown;
     });
   };
 

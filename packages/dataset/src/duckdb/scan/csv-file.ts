@@ -25,6 +25,8 @@ export interface CsvFile extends ScanFile {
   readonly quotesStrings: boolean;
   /** True if the source is a copy with only valid rows, and without the lines above them. */
   readonly isRepaired: boolean;
+  /** True if the sample is the whole file. */
+  readonly isWhole: boolean;
   /** False if no value of the sample has a comma. */
   readonly mayHaveCommas: boolean;
   /** Maximum length of a line. */
@@ -85,6 +87,7 @@ export async function lookAtCsv(file: ScanFile, options: LookOptions): Promise<C
       // Only inference needs more than the first row.
       form: { ...form, rows: scan.schema === undefined ? rows : rows.slice(0, 1) },
       quotesStrings,
+      isWhole: sample.isWhole,
       mayHaveCommas: sample.text.includes(form.separator === "," ? hints.quote : ","),
       quote: hints.quote,
       escape: hints.escape,

@@ -30,12 +30,11 @@ function readCsv(
   { scan, names, partitions, keepsQuoted, list }: CsvParts & { readonly list: readonly CsvFile[] },
 ): string {
   const { header = true, comment = "" } = isRepaired ? { header: false } : scan.options;
-  const columns = form.names.map((name, index) => {
-    const position = name === undefined ? -1 : names.indexOf(name);
-    return position >= 0 ? `v${position}` : `x${index}`;
-  });
+  const positions = new Map<string | undefined, number>(names.map((name, index) => [name, index]));
+  const columns = form.names.map((name, index) => (positions.has(name) ? `v${positions.get(name)}` : `x${index}`));
+  const present = new Set(columns);
   const missing = names.find(
-    (name, index) => !columns.includes(`v${index}`) && partitionNamed(partitions, name) === undefined,
+    (name, index) => !present.has(`v${index}`) && partitionNamed(partitions, name) === undefined,
   );
   if (missing !== undefined) {
     throw readError("schema-mismatch", {
@@ -66,7 +65,7 @@ function readCsv(
   const isPlain = empty.length === 0 && partitions.length === 0;
   if (isPlain && columns.every((column, index) => column === `v${index}`)) return relation;
   const checks = empty.map((column) => `(coalesce(${column}, '') = '' OR ${unnamedValue(column, plainName(path))})`);
-  const kept = names.map((_, index) => (columns.includes(`v${index}`) ? `v${index}` : `NULL::VARCHAR AS v${index}`));
+  const kept = names.map((_, index) => (present.has(`v${index}`) ? `v${index}` : `NULL::VARCHAR AS v${index}`));
   const where = checks.length === 0 ? "" : ` WHERE ${checks.join(" AND ")}`;
   return `(SELECT ${[...kept, ...items].join(", ")} FROM ${relation}${where})`;
 }

@@ -2,7 +2,7 @@ import { warnOnce } from "@tutti/stdx";
 import { hideSecrets } from "../../base/hide-secrets.ts";
 import { plainName } from "../../files/location.ts";
 import { textFormatOf } from "../../plan/codecs/text-format.ts";
-import { stringType, type DataType } from "../../plan/data-type.ts";
+import { isNumeric, stringType, type DataType } from "../../plan/data-type.ts";
 import { sqlText } from "../../plan/functions/sql-type.ts";
 import type { ScanNode } from "../../plan/plan-node.ts";
 import { createTypeGuess } from "../../formats/csv/guess-type.ts";
@@ -68,6 +68,7 @@ export async function findCsv(
     sql: keepsQuoted && isString(name, index) ? `v${index}` : nullIf(`v${index}`, scan),
     format,
     hasNoNull: false,
+    isProven: () => isNumeric(types[index] ?? stringType) && looked.every((file) => hasOnlyBareValues(file, name)),
   }));
   return {
     ...formatOfFiles(
@@ -79,6 +80,11 @@ export async function findCsv(
     columns: withPartitions(columns, partitions),
     ...csvChecks(looked, { scan, names, partitions }, copies),
   };
+}
+
+function hasOnlyBareValues({ isWhole, form }: CsvFile, name: string): boolean {
+  const index = form.names.indexOf(name);
+  return isWhole && form.rows.every(({ values }) => values[index] === values[index]?.trim());
 }
 
 /** Returns the names of the first file, and the partition columns that other files store. */

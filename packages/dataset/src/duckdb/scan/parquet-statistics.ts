@@ -96,5 +96,9 @@ function columnStatistics(
   const isCountable = (isIntegral(type) || type.kind === "date") && valueRange !== null;
   const ofAllGroups = allDictionaries === null ? Infinity : allDictionaries * scale;
   const count = isCountable ? Math.min(valueRange, ofAllGroups) : isClustered ? ofAllGroups : largestDictionary;
-  return { distinctCount: count !== null && count >= 1 && count < Infinity ? count : undefined, isClustered };
+  return {
+    distinctCount: count !== null && count >= 1 && count < Infinity ? count : undefined,
+    isClustered,
+    ...(!isCountable && { distinctCountMax: ofAllGroups }),
+  };
 }

@@ -153,6 +153,8 @@ export interface FoundColumn {
   readonly stored?: { readonly sql: string; readonly node: StoredNode } | undefined;
   /** How texts of the file become values. undefined: the format of the file has types. */
   readonly format?: TextFormat;
+  /** True if inference has seen all values, and each is a number of `type` without blanks. */
+  readonly isProven?: () => boolean;
   /** True if the statistics of the files exclude NULL. */
   readonly hasNoNull: boolean;
   /** True if the files store numbers of several types, which are converted to `type` file by file. */

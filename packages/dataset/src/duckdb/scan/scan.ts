@@ -164,16 +164,27 @@ interface ScanParts {
 
 /** Selects columns of a relation that has the columns of the files. */
 export function selectFrom(relation: string, { scan, found, fields, fileName }: ScanParts): string {
+  const byName = Map.groupBy(found.columns, ({ name }) => name.toLowerCase());
   const stored = fields.map((field) =>
-    field.name === fileNameColumn && fileName !== undefined ? undefined : columnFor(scan, found, field).column,
+    field.name === fileNameColumn && fileName !== undefined
+      ? undefined
+      : (byName.get(field.name.toLowerCase())?.[0] ?? columnFor(scan, found, field).column),
   );
   const spelled = fields.flatMap(({ type }, index) => {
     const column = stored[index];
-    return column?.format === undefined || type.kind === "string" ? [] : { name: column.name, sql: column.sql, type };
+    return column?.format === undefined || type.kind === "string"
+      ? []
+      : {
+          name: column.name,
+          sql: column.sql,
+          type,
+          isProven: isSameType(type, column.type) && column.isProven?.() === true,
+        };
   });
   const isWide = spelled.length >= wideColumnsMin;
   const isShort = (found.bytes ?? Infinity) < found.columns.length * shortColumnBytesMax;
-  const { items, values } = isWide && isShort && scan.format !== "json" ? convertAsLists(scan, spelled) : {};
+  const { rows = relation, values } =
+    isWide && isShort && scan.format !== "json" ? convertAsLists(scan, relation, spelled) : {};
   const columns = fields.map((field, index) => {
     const column = stored[index];
     if (column === undefined) return `${fileName} AS c${index}`;
@@ -185,7 +196,6 @@ export function selectFrom(relation: string, { scan, found, fields, fileName }: 
       values?.get(column.name) ?? (isHidden ? `CASE WHEN ${column.sql} IS NOT NULL THEN ${cast()} END` : cast());
     return `${withNullCheck(value, { scan, column, field })} AS c${index}`;
   });
-  const rows = items === undefined ? relation : `(SELECT *, ${items.join(", ")} FROM ${relation})`;
   const query = `SELECT ${columns.length === 0 ? "1" : columns.join(", ")} FROM ${rows}`;
   const conditions = conditionsOf(scan, found);
   return conditions.length === 0 ? query : `${query} WHERE ${conditions.join(" AND ")}`;

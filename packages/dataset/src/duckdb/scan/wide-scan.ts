@@ -17,38 +17,43 @@ export interface SpelledColumn {
   readonly name: string;
   readonly sql: string;
   readonly type: DataType;
+  /** True if inference has seen that all values fit. Unless the file changes meanwhile, it does not matter when they are checked. */
+  readonly isProven: boolean;
 }
 
 /**
- * Converts all columns of a type as one list. Returns items for a subquery, and the SQL of each column on top of that. A value that does not
+ * Converts all columns of a type as one list. Returns the relation with those lists, and the SQL of each column in it. A value that does not
  * fit still fails only a query that uses it.
  */
 export function convertAsLists(
   scan: ScanNode,
+  relation: string,
   columns: readonly SpelledColumn[],
-): { readonly items: readonly string[]; readonly values: ReadonlyMap<string, string> } {
+): { readonly rows: string; readonly values: ReadonlyMap<string, string> } {
   const { file, fail } = readingOf(scan, "");
+  const lists: string[] = [];
   const items: string[] = [];
   const values = new Map<string, string>();
-  for (const [typeName, same] of Map.groupBy(columns, ({ type }) => typeText(type))) {
-    const list = `tutti_list${items.length}`;
-    const value = decodeText("tutti_w", (same[0] as SpelledColumn).type, file);
-    items.push(
-      `[${same.map(({ sql }) => sql).join(", ")}] AS ${list}`,
-      `list_transform(${list}, lambda tutti_w: ${value}) AS ${list}v`,
+  for (const same of Map.groupBy(columns, ({ type, isProven }) => `${typeText(type)} ${isProven}`).values()) {
+    const { type, isProven } = same[0] as SpelledColumn;
+    const list = `tutti_list${lists.length}`;
+    const each = (body: string): string => `list_transform(${list}, lambda tutti_w, tutti_i: ${body})`;
+    const value = decodeText("tutti_w", type, file);
+    const starts = same.map(({ name }) =>
+      badValueStart({ column: name, type: typeText(type), isGuessed: file.isGuessed, paths: scan.paths }),
     );
+    // `error` returns NULL if its message is NULL.
+    const message = `CASE WHEN ${isFilled("tutti_w")} THEN string_split(${sqlText(starts.join("\n"))}, chr(10))[tutti_i] || tutti_w END`;
+    const [failsInList, failsInColumn] = [fail !== undefined && isProven, fail !== undefined && !isProven];
+    lists.push(`[${same.map(({ sql }) => sql).join(", ")}] AS ${list}`);
+    items.push(`${each(failsInList ? `coalesce(${value}, error(${message}))` : value)} AS ${list}v`);
+    // With the same index in both lists, all columns would have one hash in the engine's binder.
+    if (failsInColumn) items.push(`[NULL] || ${each(`CASE WHEN ${value} IS NULL THEN ${message} END`)} AS ${list}e`);
     for (const [index, { name }] of same.entries()) {
       const element = `${list}v[${index + 1}]`;
-      // Without a message, `error` returns NULL.
-      values.set(name, fail === undefined ? element : `coalesce(${element}, error(${list}e[${index + 1}]))`);
+      values.set(name, failsInColumn ? `coalesce(${element}, error(${list}e[${index + 2}]))` : element);
     }
-    if (fail === undefined) continue;
-    const starts = same.map(({ name }) =>
-      badValueStart({ column: name, type: typeName, isGuessed: file.isGuessed, paths: scan.paths }),
-    );
-    const message = `string_split(${sqlText(starts.join("\n"))}, chr(10))[tutti_i] || tutti_w`;
-    const isBad = `CASE WHEN ${value} IS NULL THEN ${isFilled("tutti_w")} END`;
-    items.push(`list_transform(${list}, lambda tutti_w, tutti_i: CASE WHEN ${isBad} THEN ${message} END) AS ${list}e`);
   }
-  return { items, values };
+  const rows = `(SELECT *, ${items.join(", ")} FROM (SELECT *, ${lists.join(", ")} FROM ${relation}))`;
+  return { rows, values };
 }

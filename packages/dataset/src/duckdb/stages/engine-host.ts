@@ -9,6 +9,9 @@ import type { FoundScan } from "../scan/scan-format.ts";
 import type { TaskOptions } from "./engine-options.ts";
 
 export interface CompileOptions {
+  /** True if statistics must not change the shape of the plan. */
+  readonly isAsWritten?: boolean;
+  readonly onRewrite?: () => void;
   /** True if decimals have room for large sums. */
   readonly isWide?: boolean;
   /** Set if the query runs next. Then the files that it reads are brought to this machine. */

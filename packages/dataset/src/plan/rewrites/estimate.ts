@@ -9,6 +9,8 @@ import type { PlanOf } from "./nodes.ts";
 
 export interface ColumnStatistics {
   readonly distinctCount: number | undefined;
+  /** The count if no two row groups share a value. Default: `distinctCount`. */
+  readonly distinctCountMax?: number;
   /** True if a condition on the column can skip files or row groups. */
   readonly isClustered: boolean;
 }
@@ -125,7 +127,7 @@ function estimateJoin(graph: JoinGraph, relations: readonly Estimate[]): Estimat
     const share = listed === undefined ? unknownShare : listed.count / (column?.distinctCount ?? unknownDistinctCount);
     rowCounts[relation] = Math.max(1, (rowCounts[relation] ?? 0) * Math.min(1, share));
     if (listed !== undefined && column !== undefined)
-      columns[listed.column] = { ...column, distinctCount: listed.count };
+      columns[listed.column] = { isClustered: column.isClustered, distinctCount: listed.count };
   }
   const keysOf = (column: number): number =>
     Math.min(columns[column]?.distinctCount ?? Infinity, rowCounts[relationOf(graph, column)] ?? 0);

@@ -2,9 +2,10 @@ import { callWith } from "../analyze/resolve-call.ts";
 import { columnAt } from "../analyze/scope.ts";
 import { intType } from "../data-type.ts";
 import { constant, integerOf } from "../functions/term.ts";
+import { columnsIn } from "../input-columns.ts";
 import type { Resolved, ResolvedPlan } from "../resolved-plan.ts";
 import { replaceColumns } from "../rules/merge-projects.ts";
-import { combinationsOf, rowsMin, type Estimator } from "./estimate.ts";
+import { combinationsOf, rowsMin, type Estimate, type Estimator } from "./estimate.ts";
 import { isKeyType } from "./expressions.ts";
 import { isMovable } from "./join-graph.ts";
 import { filtered, grouped, joined, materialized, narrowed, withConditions, type PlanOf } from "./nodes.ts";
@@ -33,18 +34,24 @@ export function filterBeforeRank(plan: PlanOf<"filter">, { graphOf, estimate }: 
     orderBy: [order],
   } = window;
   if (order === undefined || !(count >= 1 && count <= rankMax)) return undefined;
+  // All rows of a partition would tie.
+  if (columnsIn([order.input]).every((index) => columnsIn(keys).includes(index))) return undefined;
   const others = [...ranked.columns.filter((one) => one !== window), ...window.orderBy.map(({ input }) => input)];
   if (!others.every(isMovable) || !keys.every(({ kind, type }) => kind === "column" && isKeyType(type)))
     return undefined;
   const graph = estimate(graphOf(ranked.input));
   if (graph === undefined || !(isKeyType(order.input.type) || order.input.type.kind === "double")) return undefined;
-  const valuesOf = (values: readonly Resolved[]): number =>
+  const largest = graph.rows.columns.map((one) => ({
+    ...one,
+    distinctCount: one.distinctCountMax ?? one.distinctCount,
+  }));
+  const valuesOf = (values: readonly Resolved[], columns: Estimate["columns"] = graph.rows.columns): number =>
     combinationsOf(
-      graph.rows,
+      { ...graph.rows, columns },
       values.map((one) => replaceColumns(one, graph.columns)),
     );
   if (
-    count * valuesOf(keys) > keptValuesMax ||
+    count * valuesOf(keys, largest) > keptValuesMax ||
     graph.rows.rowCount < Math.max(rowsMin, reductionMin * count * valuesOf(keys)) ||
     valuesOf([order.input]) < reductionMin
   )

@@ -5,17 +5,11 @@ import { aggregateBeforeJoin } from "./aggregate-before-join.ts";
 import { createEstimator, type Statistics } from "./estimate.ts";
 import { filterBeforeRank } from "./filter-before-rank.ts";
 import { mergeExists } from "./merge-exists.ts";
-import { mergeTotals } from "./merge-totals.ts";
 import type { PlanOf } from "./nodes.ts";
 import { combinesRows, restrictedColumns } from "./restricted-columns.ts";
 import { shareSubqueryScan } from "./share-subquery-scan.ts";
 
-export type RewriteName =
-  | "aggregateBeforeJoin"
-  | "filterBeforeRank"
-  | "mergeExists"
-  | "mergeTotals"
-  | "shareSubqueryScan";
+export type RewriteName = "aggregateBeforeJoin" | "filterBeforeRank" | "mergeExists" | "shareSubqueryScan";
 
 /** Bounds the time and the depth of the search. */
 const nodesMax = 500;
@@ -23,9 +17,8 @@ const nodesMax = 500;
 /** False if no statistics can lead to a rewrite. */
 export function mayRewrite(plan: ResolvedPlan): boolean {
   const nodes = nodesOf(plan);
-  const combiningCount = nodes.filter(combinesRows).length;
   if (nodes.length > nodesMax) return false;
-  if (combiningCount > (nodes.some(({ kind }) => kind === "join") ? 0 : 1)) return true;
+  if (nodes.some(combinesRows) && nodes.some(({ kind }) => kind === "join")) return true;
   return lastFiltersOf(plan).some(
     ({ predicate, input }) => holdsSubquery(predicate) || expressionsOf(input).some(({ kind }) => kind === "window"),
   );
@@ -38,7 +31,6 @@ export function rewritePlan(
   onRewrite?: (name: RewriteName) => void,
 ): ResolvedPlan {
   const estimator = createEstimator(plan, statistics);
-  const totals = mergeTotals(nodesOf(plan), estimator);
   const lastFilters: readonly ResolvedPlan[] = lastFiltersOf(plan);
   const restricted = restrictedColumns(plan);
   const report = (name: RewriteName, result: ResolvedPlan | undefined): ResolvedPlan | undefined => {
@@ -55,12 +47,10 @@ export function rewritePlan(
         node
       );
     return (
-      report("mergeTotals", totals.get(written)) ??
       report(
         "aggregateBeforeJoin",
         aggregateBeforeJoin(node, { estimator, restricted: restricted.get(written) ?? [] }),
-      ) ??
-      node
+      ) ?? node
     );
   });
 }

@@ -84,8 +84,6 @@ const groups = fc
       : `SELECT ${keys}, grouping_id(), ${measures} FROM ${from} GROUP BY ${sets} (${keys})`,
   );
 
-const totalsOf = (from: Text): Text => sql`SELECT ${named(list(sql`(SELECT ${measure} FROM ${from})`, 4, 6))}`;
-
 const comparison = pick("<>", "<>", "<", ">=", ">");
 const search = sql`${pick("", "NOT")} EXISTS (SELECT * FROM sales b WHERE ${mostly(pick("b.item = a.item", "a.item = b.item"), "b.shop = a.item")}
   AND ${mostly(pick(sql`b.v ${comparison} a.v`, sql`a.shop ${comparison} b.v`, sql`b.s ${comparison} a.s`), "b.v = a.v", "b.x <> a.x")}
@@ -101,12 +99,6 @@ export const queries: Readonly<Record<RewriteName, Text>> = {
       sql`SELECT i.name, i.n FROM ${star} ${pick("UNION", "INTERSECT", "EXCEPT", "EXCEPT ALL")} SELECT i.name, shop FROM ${star}`,
       sql`SELECT * FROM (SELECT i.name, i.n, v FROM ${star}) PIVOT (${pick("count", "sum")}(v) FOR name IN ('a', 'b'))`,
     ),
-  ),
-  mergeTotals: pick(
-    totalsOf(sql`sales WHERE ${mostly(sql`${pick("v", "shop")} > ${small}`, test)}`),
-    totalsOf(sql`sales WHERE shop > 0 AND v < ${small}`),
-    totalsOf(pick("sales WHERE shop = 3")),
-    totalsOf(sql`sales JOIN items i ON item = i.id WHERE ${mostly(sql`i.n = ${small}`, lateTest, test)}`),
   ),
   shareSubqueryScan: sql`SELECT a.*, i.name FROM sales a ${mostly("JOIN", how)} items i ON a.item = i.id AND i.n = ${small}
     WHERE ${pick("true", test)} AND a.v ${comparison} (SELECT ${pick("avg(v)", "count(*) - 2", "0.5 * max(v)")} FROM sales b

@@ -77,11 +77,11 @@ test("rows are filtered before a rank only if few values must stay in memory", a
   expect(await countInSql(best(250), "MATERIALIZED")).toBe(0);
 });
 
-test("totals share a scan, unless each can skip row groups", async () => {
-  const totals = (column: string): string =>
-    `SELECT ${[1, 2, 3, 4].map((value) => `(SELECT sum(x) FROM sales WHERE ${column} = ${value}) AS s${value}`).join(", ")}`;
-  expect(await countInSql(totals("item"), "read_parquet(")).toBe(1);
-  expect(await countInSql(totals("day"), "read_parquet(")).toBe(4);
+test("rows are not filtered before a rank if each row group has other keys", async () => {
+  await createTable("visits", "SELECT md5(string(id div 500)) AS who, rand(1) AS x FROM range(600000)");
+  const query =
+    "SELECT * FROM (SELECT rank() OVER (PARTITION BY who ORDER BY x) AS place FROM visits) WHERE place <= 100";
+  expect(await countInSql(query, "MATERIALIZED")).toBe(0);
 });
 
 test("an aggregate does not fail on rows that its join drops", async () => {
