@@ -64,8 +64,8 @@ export function requireNodeVersion({ name, engines }: EngineManifest): Plugin {
 
 /**
  * Keeps the code of the main entry in few files, because Node.js takes about a millisecond to find and link each. esbuild makes a chunk for
- * each set of entries and dynamic imports that share code. So this lets them all import the main entry, except those that match `separate`:
- * the ones that threads load without it.
+ * each set of entries and dynamic imports that share code. So this lets them all import the main entry, except those that match `separate`,
+ * such as the ones that threads load without it.
  */
 export function joinChunks(separate: RegExp): Plugin {
   const main = path.resolve("src/index.ts");

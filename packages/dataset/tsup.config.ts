@@ -41,6 +41,8 @@ export default packageConfig({
     "src/kafka/index.ts",
     "src/mapreduce/index.ts",
     "src/ml/index.ts",
+    // Not exported. It gives RDDs a small chunk, because each job reads all variables of the chunks that its functions come from.
+    "src/rdd/create-rdd.ts",
     "src/shell/main.ts",
     "src/spark/index.ts",
     "src/spark-worker.ts",
@@ -49,7 +51,7 @@ export default packageConfig({
     "src/worker.ts",
     "src/znodes/index.ts",
   ],
-  esbuildPlugins: [engineApi, joinChunks(/(?:worker|main|frame-output)\.ts$/)],
+  esbuildPlugins: [engineApi, joinChunks(/(?:worker|main|frame-output|create-rdd)\.ts$/)],
   // Their licences are in NOTICE. DuckDB's API has almost 200 files, which take longer to load than a small query runs. Only `spark` and
   // Avro use the others, so that other programs neither install nor load them.
   bundled: [/^@duckdb\//, /^@bufbuild\/protobuf/, /^@connectrpc\//, /^@uwdata\//, /^snappyjs$/],

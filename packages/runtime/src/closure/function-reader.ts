@@ -1,5 +1,7 @@
+import { fileURLToPath } from "node:url";
 import { types } from "node:util";
 import type { AnyFunction } from "../core/job.ts";
+import { isOwnFile } from "../project/project-paths.ts";
 import { bindingsOf, type Bindings } from "./bindings.ts";
 import { analyzeFunction, type FunctionAnalysis } from "./free-variables.ts";
 import { importLoaderName, type SourcePlace } from "./graph.ts";
@@ -133,8 +135,10 @@ export class FunctionReader {
     if (known !== undefined || this.#inspector === undefined) return known ?? noFacts;
     if (this.#scripts.size >= scriptsMax) this.#forget();
     const url = this.#inspector.urlOf(scriptId) ?? "";
-    const source = this.#inspector.sourceOf(scriptId);
-    const facts: Script = { ...readScript(url, source, isModule), source, places: new Map() };
+    // A chunk of our own build takes half a second to parse. It has a list of exports, so its imports are sent as copies anyway.
+    const isOwnChunk = /^file:.*\/dist\/chunk-\w+\.js$/.test(url) && isOwnFile(fileURLToPath(url));
+    const source = isOwnChunk ? "" : this.#inspector.sourceOf(scriptId);
+    const facts: Script = { ...readScript(url, source, isModule || isOwnChunk), source, places: new Map() };
     this.#scripts.set(scriptId, facts);
     return facts;
   }

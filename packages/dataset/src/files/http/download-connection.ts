@@ -112,7 +112,9 @@ function openSocket({ protocol, hostname, port }: URL, onread: OnReadOpts) {
   const isSecure = protocol === "https:";
   const host = hostname.replaceAll(/^\[|\]$/g, "");
   const options: TcpNetConnectOpts = { host, port: Number(port || (isSecure ? 443 : 80)), onread, noDelay: true };
-  return isSecure ? process.getBuiltinModule("node:tls").connect({ ...options, ...(isIP(host) === 0 && { servername: host }) }) : connect(options);
+  return isSecure
+    ? process.getBuiltinModule("node:tls").connect({ ...options, ...(isIP(host) === 0 && { servername: host }) })
+    : connect(options);
 }
 
 function requestText(url: URL, headers: Readonly<Record<string, string>>): string {

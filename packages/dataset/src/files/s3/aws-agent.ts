@@ -32,7 +32,8 @@ function parseProxy(text: string | undefined): URL | undefined {
 
 async function readAuthorities(bundle: string): Promise<readonly string[] | undefined> {
   const text = await readFile(bundle, "utf8").catch(() => "");
-  if (text.includes("CERTIFICATE-----")) return [...process.getBuiltinModule("node:tls").getCACertificates("default"), text];
+  if (text.includes("CERTIFICATE-----"))
+    return [...process.getBuiltinModule("node:tls").getCACertificates("default"), text];
   warnOnce(
     "TUTTI_OPERATION",
     `AWS_CA_BUNDLE or ca_bundle must name a readable file of PEM certificates, got ${bundle}; it is not used`,

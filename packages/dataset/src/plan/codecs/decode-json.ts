@@ -19,8 +19,7 @@ export type JsonReading = JsonDialect & {
  */
 export function rawJsonType(type: DataType, reading: JsonReading): string {
   const { file, checksShapes = false } = reading;
-  if (file === undefined) return isPlainString(type) ? "VARCHAR" : "JSON";
-  if (needsQuotes(type, file) || (isNested(type) && checksShapes)) return "JSON";
+  if (file === undefined || needsQuotes(type, file) || (isNested(type) && checksShapes)) return "JSON";
   return splitType(type, reading);
 }
 
@@ -37,16 +36,12 @@ export function splitJson(json: string, type: DataType, reading: JsonReading): s
   const split = `json_transform(${json}, ${structure})`;
   if (type.kind === "array") return split;
   if (reading.file !== undefined) return `CASE WHEN starts_with(${json}, '{') THEN ${split} END`;
-  return type.kind === "struct" ? fieldsIn(json, type.fields, structure) : membersOf(json, structure);
-}
-
-export function isPlainString(type: DataType): boolean {
-  return type.kind === "string" && !isVariant(type);
+  return type.kind === "struct" ? fieldsIn(json, type.fields, structure) : membersOf(json);
 }
 
 function scalarOf(raw: string, type: DataType, { file }: JsonReading): JsonScalar {
   const json = `(${raw})::VARCHAR`;
-  if (file === undefined) return { json, text: isPlainString(type) ? raw : `(${raw} ->> '$')` };
+  if (file === undefined) return { json, text: `(${raw} ->> '$')` };
   // A date has no escapes, so it need not be parsed again.
   return { json, text: needsQuotes(type, file) ? `replace(${json}, '"', '')` : raw };
 }

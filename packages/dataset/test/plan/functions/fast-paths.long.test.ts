@@ -207,6 +207,11 @@ test("one field of from_json has the value that it has in the whole struct", asy
   );
 });
 
+test("a nested field of from_json keeps the spelling of a number that it reads as a string", async () => {
+  const query = `SELECT from_json(s, 'a int, b struct<c:int,d:string>').b.d FROM VALUES ('{"b":{"d":0.00001}}'), ('{"b":1}') t(s)`;
+  expect((await tutti.sparkSql(query).collect()).flatMap(Object.values)).toEqual(["0.00001", null]);
+});
+
 test("the SQL of nested calls has their argument once", async () => {
   const query = "SELECT round(double(lower(trim(split(upper(s), ',')[0]))), 2) FROM VALUES ('1'), ('2') t(s)";
   expect((await tutti.sparkSql(query).explain({ sql: true })).split("string_split(")).toHaveLength(2);

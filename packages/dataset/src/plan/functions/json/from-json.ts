@@ -1,4 +1,4 @@
-import { decodeJson, isPlainString } from "../../codecs/decode-json.ts";
+import { decodeJson } from "../../codecs/decode-json.ts";
 import type { JsonOptions } from "../../codecs/json-codec.ts";
 import { structSql } from "../../codecs/map-parts.ts";
 import { fieldsOf, typeText, type DataType } from "../../data-type.ts";
@@ -18,10 +18,7 @@ export function fromJsonSql(text: string, type: DataType, options: JsonOptions):
     json = `list_transform([${json}], lambda j: CASE json_type(j) WHEN 'OBJECT' THEN '[' || j || ']' ELSE j END)[1]`;
   const prepared = withQuotedDecimals(json, type);
   const fail = options["mode"] === "failfast" ? misfit : undefined;
-  const value = withValues(
-    { j0: prepared },
-    decodeJson(isPlainString(type) ? "(j0 ->> '$')" : "j0", type, { options, fail }),
-  );
+  const value = withValues({ j0: prepared }, decodeJson("j0", type, { options, fail }));
   if (fail === undefined && type.kind !== "struct") return value;
   const nulls = fieldsOf(type).map((field) => `NULL::${sqlType(field.type)}`);
   return `coalesce(${value}, CASE WHEN trim(${text}) <> '' THEN ${fail?.(text, type) ?? structSql(fieldsOf(type), nulls)} END)`;

@@ -80,14 +80,22 @@ function packedOptions(literal: unknown): JsonOptions {
 }
 
 /** If a call reads a field of `from_json`, lets that convert no other. In the mode FAILFAST, the others must still fail. */
-export function withUsedJsonField<Call extends Extract<Resolved, { kind: "call" }>>(read: Call): Call {
-  const [parse, name] = read.args;
-  if (read.name !== "get_field" || parse?.kind !== "call" || parse.name !== "from_json") return read;
-  if (parse.type.kind !== "struct" || packedOptions(literalValue(parse.args[2]))["mode"] === "failfast") return read;
-  const fields = parse.type.fields.filter((field) => field.name === literalValue(name));
-  return fields.length === 1
-    ? { ...read, args: read.args.with(0, { ...parse, type: { ...parse.type, fields } }) }
-    : read;
+export function withUsedJsonField(read: Call): Call {
+  return read.name === "get_field" ? (narrowed(read, read.type) ?? read) : read;
+}
+
+type Call = Extract<Resolved, { kind: "call" }>;
+
+/** Returns `from_json`, or a field of it at any depth, with a smaller type. undefined: the value is something else. */
+function narrowed(value: Resolved | undefined, type: DataType): Call | undefined {
+  if (value?.kind !== "call") return undefined;
+  const [holder, name, options] = value.args;
+  if (value.name === "from_json")
+    return packedOptions(literalValue(options))["mode"] === "failfast" ? undefined : { ...value, type };
+  if (value.name !== "get_field" || holder?.type.kind !== "struct") return undefined;
+  const field = holder.type.fields.find((one) => one.name === literalValue(name));
+  const inner = field && narrowed(holder, { kind: "struct", fields: [{ ...field, type }] });
+  return inner && { ...value, type, args: value.args.with(0, inner) };
 }
 
 function optionsOnSpark(packed: Resolved | undefined): readonly Term[] {

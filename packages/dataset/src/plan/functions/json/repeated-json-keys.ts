@@ -22,9 +22,9 @@ export function fieldsIn(json: string, fields: Schema, structure: string): strin
 
 const escapedKey = String.raw`\\[^"]*"\s*:`;
 
-/** Returns the members of an object as a map. NULL: the JSON is no object. */
-export function membersOf(json: string, structure: string = `'"MAP(VARCHAR, JSON)"'`): string {
-  const read = (object: string): string => `json_transform(${object}, ${structure})`;
+/** Returns the members of an object as a map of JSON values. NULL: the JSON is no object. */
+export function membersOf(json: string): string {
+  const read = (object: string): string => `json_transform(${object}, '"MAP(VARCHAR, JSON)"')`;
   return `coalesce(${read(json)}, ${read(withLastValues(json))})`;
 }
 
