@@ -568,12 +568,6 @@ export const suites: readonly Suite[] = [
     about: "the memory of idle sessions",
     program: "packages/coord/bench/connections.ts",
   },
-  {
-    kind: "bench",
-    name: "znodes",
-    about: "time and memory for a million nodes, beside Apache ZooKeeper",
-    program: "packages/coord/bench/znodes.ts",
-  },
 ];
 
 /** The root script of each kind. */

@@ -90,6 +90,33 @@ function watchedChanges(): Run {
 
 const turns: Run = (clients, count) => spread(clients, { count, window: 1 }, (client) => client.takeTurn());
 
+/** Returns the cases of one lock that many clients want. ZooKeeper gets the same recipe as Tutti, and etcd uses its own service. */
+export function handovers(
+  { connectString, etcdUrls, apache }: Servers & { readonly apache: string },
+  closers: (() => Promise<void>)[],
+): readonly BenchmarkCase[] {
+  const [clientCount, unitCount] = [100, 1000];
+  const runOn = (open: (index: number) => Promise<Client>): (() => Promise<number>) => {
+    const clients: Client[] = [];
+    closers.push(async () => {
+      for (const client of clients) await client.close();
+    });
+    return async () => {
+      while (clients.length < clientCount) clients.push(await open(clients.length));
+      return turns(clients, unitCount);
+    };
+  };
+  const runOurs = runOn(async () => ourClient(await connect(connectString, { sessionTimeoutMs: 30_000 })));
+  const peers = {
+    "Apache ZooKeeper": runOn(async () => ourClient(await connect(apache, { sessionTimeoutMs: 30_000 }))),
+    "etcd 3.4": runOn((index) => etcdClient(etcdUrls[index % etcdUrls.length] ?? "", connectionCount + 1 + index)),
+  };
+  const name = `handovers of a lock among ${clientCount} clients`;
+  return Object.entries(peers).map(([reference, runReference]) => {
+    return { name, unit: "turns", unitCount, reference, runOurs, runReference, targetRatioMax: 0.5 };
+  });
+}
+
 interface Servers {
   readonly connectString: string;
   readonly etcdUrls: readonly string[];

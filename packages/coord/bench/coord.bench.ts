@@ -1,10 +1,11 @@
 // Compares Tutti's server with Apache ZooKeeper from Maven and etcd from conda-forge, standalone and as an ensemble of three.
 // All servers are processes that sync every write. The load comes from this process.
 import { type Benchmark, type BenchmarkCase, memoryOfProcess } from "@tutti/testkit";
-import { casesBesideEtcd } from "./beside-etcd.ts";
+import { casesBesideEtcd, handovers } from "./beside-etcd.ts";
 import { startEtcd } from "./etcd.ts";
+import { leaderKills } from "./leader-kills.ts";
 import { Load } from "./load.ts";
-import { startApache, startOurs, type ServersUnderLoad } from "./server-under-load.ts";
+import { apache as apacheCommand, ours as ourCommand, startServers, type ServersUnderLoad } from "./server-under-load.ts";
 import { compareDigests } from "./tree-digest.ts";
 
 /** Connections, requests in flight on each, and operations per round. An ensemble gets a third of the sets. */
@@ -104,8 +105,8 @@ async function casesFor(
 }
 
 /** Returns the sum of the servers' peak memory in MiB. Only on Linux. */
-function peakMiB({ processIds }: ServersUnderLoad): number {
-  return Math.round(processIds.reduce((sum, id) => sum + memoryOfProcess(id).peakBytes, 0) / 2 ** 20);
+function peakMiB({ processes }: ServersUnderLoad): number {
+  return Math.round(processes.reduce((sum, { id }) => sum + memoryOfProcess(id).peakBytes, 0) / 2 ** 20);
 }
 
 async function notesOf(servers: number, { ours, apache }: Both): Promise<string[]> {
@@ -129,7 +130,7 @@ export const benchmark: Benchmark = {
       const started: (readonly [number, Both])[] = [];
       const processIds: number[] = [];
       for (const servers of [1, 3]) {
-        const both = { ours: await startOurs(servers), apache: await startApache(servers) };
+        const both = { ours: await startServers(ourCommand, servers), apache: await startServers(apacheCommand(), servers) };
         closers.push(
           () => both.ours.close(),
           () => both.apache.close(),
@@ -138,11 +139,15 @@ export const benchmark: Benchmark = {
         cases.push(...(await casesFor(servers, both, closers)));
         const etcd = await startEtcd(servers);
         closers.push(() => etcd.close());
-        cases.push(
-          ...(await casesBesideEtcd({ connectString: both.ours.connectString, etcdUrls: etcd.urls }, closers)),
-        );
-        processIds.push(...[both.ours, both.apache, etcd].flatMap((one) => one.processIds));
+        const addresses = { connectString: both.ours.connectString, etcdUrls: etcd.urls };
+        cases.push(...(await casesBesideEtcd(addresses, closers)));
+        if (servers > 1) cases.push(...handovers({ ...addresses, apache: both.apache.connectString }, closers));
+        processIds.push(...[both.ours, both.apache, etcd].flatMap((one) => one.processes.map(({ id }) => id)));
       }
+      // These ensembles have no other clients, which would all connect again after each kill.
+      const killed = [await startServers(ourCommand, 3), await startServers(apacheCommand(), 3), await startEtcd(3)] as const;
+      closers.push(...killed.map((one) => () => one.close()));
+      cases.push(...leaderKills(...killed));
       const notes = async (): Promise<string[]> => {
         const all: string[] = [];
         for (const [servers, both] of started) all.push(...(await notesOf(servers, both)));

@@ -1,76 +1,74 @@
-import { type ChildProcess, spawn } from "node:child_process";
 import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePorts } from "@tutti/testkit";
-import { connect } from "../src/index.ts";
+import { connect, type Session } from "../src/index.ts";
 import { buildCommand } from "@tutti/testkit/build-command";
 import { apacheClassPath } from "@tutti/testkit/zookeeper";
+import { ServerProcess, timeOf, untilDone } from "./server-process.ts";
 
 const command = buildCommand("coord");
+/** Fetched here, so that the download is not part of a measured start. */
+const classPath = apacheClassPath();
 
 /** One or three server processes that sync every write. */
 export interface ServersUnderLoad {
   readonly connectString: string;
-  readonly processIds: readonly number[];
+  readonly processes: readonly ServerProcess[];
   /** Time from the start to the first session. */
   readonly firstAnswerMs: number;
   close(): Promise<void>;
 }
 
-/** Returns the command that starts a server with a configuration file. */
-export type Command = (config: string) => readonly [command: string, args: readonly string[]];
+/** The command that starts a server, without the path of its configuration. */
+export type Command = readonly string[];
 
-export const ours: Command = (config) => [process.execPath, [command, "serve", "--config", config]];
-/** The version in the guide's measurements. Fetched here, so that the download is not part of a measured start. */
-const classPath = apacheClassPath("3.8.0");
-export const apache: Command = (config) => {
-  const options = ["-Xmx1000m", "-Dzookeeper.admin.enableServer=false", "-Djava.net.preferIPv4Stack=true"];
-  return ["java", [...options, "-cp", classPath, "org.apache.zookeeper.server.quorum.QuorumPeerMain", config]];
-};
+export const ours: Command = [process.execPath, command, "serve", "--config"];
 
-async function start(commandOf: Command, count: number): Promise<ServersUnderLoad> {
+/** 1000 MiB is the default of `zkServer.sh`. */
+export function apache(heapMiB: number = 1000): Command {
+  const options = [`-Xmx${heapMiB}m`, "-Dzookeeper.admin.enableServer=false", "-Djava.net.preferIPv4Stack=true"];
+  return ["java", ...options, "-cp", classPath, "org.apache.zookeeper.server.quorum.QuorumPeerMain"];
+}
+
+/** Writes the configuration of a server into its directory, and returns its path. `ports`: three for each server, first that for clients. */
+export async function configure(directory: string, id: number, ports: readonly number[]): Promise<string> {
+  const own = join(directory, String(id));
+  const servers = Array.from({ length: ports.length / 3 }, (_, index) => {
+    return `server.${index + 1}=127.0.0.1:${ports[3 * index + 1]}:${ports[3 * index + 2]}`;
+  });
+  const common = ["tickTime=2000", "initLimit=10", "syncLimit=5", `dataDir=${own}`, `clientPort=${ports[3 * id - 3]}`];
+  const lines = [...common, "clientPortAddress=127.0.0.1", "maxClientCnxns=0", ...(servers.length > 1 ? servers : [])];
+  await mkdir(own, { recursive: true });
+  await writeFile(join(own, "myid"), String(id));
+  await writeFile(join(own, "zoo.cfg"), `${lines.join("\n")}\n`);
+  return join(own, "zoo.cfg");
+}
+
+/** Connects as soon as a server serves. A starting ZooKeeper may never answer a connection, so each attempt is short. */
+export function connectSoon(connectString: string): Promise<Session> {
+  return untilDone(() => connect(connectString, { sessionTimeoutMs: 30_000, connectTimeoutMs: 500, backoffMsMax: 10 }));
+}
+
+export async function startServers(program: Command, count: number): Promise<ServersUnderLoad> {
   const directory = await mkdtemp(join(tmpdir(), "tutti-bench-"));
   const ports = await freePorts(count * 3);
-  const lines = Array.from({ length: count }, (_, index) => {
-    return `server.${index + 1}=127.0.0.1:${ports[count + index]}:${ports[2 * count + index]}`;
-  });
-  const children: ChildProcess[] = [];
-  const startedMs = performance.now();
-  for (let id = 1; id <= count; id += 1) {
-    const own = join(directory, String(id));
-    await mkdir(own);
-    await writeFile(join(own, "myid"), String(id));
-    const common = ["tickTime=2000", "initLimit=10", "syncLimit=5", `dataDir=${own}`, `clientPort=${ports[id - 1]}`];
-    const config = [...common, "clientPortAddress=127.0.0.1", "maxClientCnxns=0", ...(count > 1 ? lines : [])];
-    await writeFile(join(own, "zoo.cfg"), `${config.join("\n")}\n`);
-    const [program, args] = commandOf(join(own, "zoo.cfg"));
-    children.push(spawn(program, args, { stdio: "ignore" }));
-  }
-  const connectString = ports
-    .slice(0, count)
-    .map((port) => `127.0.0.1:${port}`)
-    .join(",");
+  const processes: ServerProcess[] = [];
+  for (let id = 1; id <= count; id += 1)
+    processes.push(new ServerProcess([...program, await configure(directory, id, ports)]));
+  const connectString = processes.map((_, index) => `127.0.0.1:${ports[3 * index]}`).join();
   const close = async (): Promise<void> => {
-    for (const child of children) child.kill("SIGKILL");
+    for (const server of processes) await server.kill();
     await rm(directory, { recursive: true, force: true });
   };
   try {
-    const session = await connect(connectString, { connectTimeoutMs: 60_000, backoffMsMax: 10 });
-    const firstAnswerMs = performance.now() - startedMs;
-    await session.close();
-    const processIds = children.flatMap(({ pid }) => pid ?? []);
-    return { connectString, processIds, firstAnswerMs, close };
+    const firstAnswerMs = await timeOf(async () => {
+      for (const server of processes) server.start();
+      await (await connectSoon(connectString)).close();
+    });
+    return { connectString, processes, firstAnswerMs, close };
   } catch (thrown) {
     await close();
     throw thrown;
   }
-}
-
-export function startOurs(count: number): Promise<ServersUnderLoad> {
-  return start(ours, count);
-}
-
-export function startApache(count: number): Promise<ServersUnderLoad> {
-  return start(apache, count);
 }
