@@ -7,7 +7,7 @@ import type { RecoveredState } from "../core/replica-core.ts";
 import { isSuccessor, type Zxid } from "../core/zxid.ts";
 import type { Disk } from "../ports/disk.ts";
 import type { LogRecord } from "./record-codec.ts";
-import { decodeSegmentHeader, readSegment, type SegmentHeader } from "./segment.ts";
+import { type BatchLink, decodeSegmentHeader, readSegment, type SegmentHeader } from "./segment.ts";
 import { decodeSnapshot, parseSnapshotName, snapshotName } from "./snapshot-file.ts";
 import { verifySnapshot } from "./snapshot-reader.ts";
 
@@ -46,12 +46,20 @@ export interface LogTail {
   readonly bytes: Uint8Array;
 }
 
+/** The end of the last segment, if only zeros follow it. */
+export interface OpenEnd extends DurableEnd {
+  readonly next: BatchLink;
+  readonly capacity: number;
+}
+
 export interface Recovery {
   readonly state: RecoveredState;
   readonly report: RecoveryReport;
   /** Oldest first; empty for an empty disk. */
   readonly segments: readonly KnownSegment[];
   readonly tail: LogTail | undefined;
+  /** undefined: the log must continue in a new segment. */
+  readonly openEnd: OpenEnd | undefined;
   /** Snapshots up to the one that recovery used, oldest first. */
   readonly snapshots: readonly Zxid[];
   /** Higher than the number of every segment file that exists, or is known to be lost. */
@@ -94,6 +102,7 @@ export async function recover(
     report: { tornBytes: replay.tornBytes, damage: damage.length === 0 ? undefined : damage.join("; ") },
     segments: replay.segments,
     tail: replay.tail,
+    openEnd: damage.length === 0 ? replay.openEnd : undefined,
     snapshots: snapshots.map(({ position }) => position).filter((position) => position <= state.log.snapshot.position),
     nextNumber: Math.max(newestFirst[0] ?? 0, durableEnd?.number ?? 0) + 1,
   };
@@ -169,6 +178,7 @@ interface Replay {
   readonly tornBytes: number;
   readonly segments: readonly KnownSegment[];
   readonly tail: LogTail | undefined;
+  readonly openEnd: OpenEnd | undefined;
 }
 
 /** Records of per-slot Paxos, in any order of slots. */
@@ -183,13 +193,15 @@ function replayChain(chain: readonly Loaded[], blank: Epochs, damage: string[]):
   const segments: KnownSegment[] = [];
   const base = chain[0]?.header.base ?? 0n;
   let tail: LogTail | undefined;
+  let openEnd: OpenEnd | undefined;
   const replay = { base, entries: [], epochs: blank, slots: newSlots(), tornBytes: 0, segments };
   for (const [index, { header, bytes }] of chain.entries()) {
     replay.epochs = header.epochs;
     const content = readSegment(bytes, chain[index + 1]?.header.previousBytes);
     const follows = replayRecords(replay, content.records);
     segments.push({ number: header.number, base: header.base, endBytes: content.endBytes });
-    const { lastBytes: offset, endBytes } = content;
+    const { lastBytes: offset, endBytes, next } = content;
+    openEnd = next && { number: header.number, endBytes, next, capacity: bytes.length };
     tail =
       offset === endBytes ? undefined : { segment: header.number, offset, bytes: copyBytes(bytes, offset, endBytes) };
     replay.tornBytes += content.tornBytes;
@@ -197,7 +209,7 @@ function replayChain(chain: readonly Loaded[], blank: Epochs, damage: string[]):
     damage.push(`${segmentName(header.number)} is corrupt at byte ${content.endBytes}`);
     break;
   }
-  return { ...replay, tail };
+  return { ...replay, tail, openEnd };
 }
 
 function newSlots(): Slots {

@@ -135,6 +135,8 @@ export interface SegmentContent {
   readonly tornBytes: number;
   /** True if durable data cannot be read. */
   readonly damaged: boolean;
+  /** The link of a further batch. undefined: other bytes than a seal follow the last one, or another segment does. */
+  readonly next?: BatchLink | undefined;
 }
 
 /**
@@ -152,6 +154,7 @@ export function readSegment(bytes: Uint8Array, knownBytes: number | undefined): 
   let lastBytes = offset;
   let sequence = 0;
   let previousCrc = salt;
+  const nextAfter = (strayBytes: number): BatchLink | undefined => strayBytes === 0 ? { salt, sequence: sequence + 1, previousCrc } : undefined;
   while (offset < limit) {
     const batch = decodeBatch(bytes, offset, salt);
     const inChain = batch !== undefined && batch.sequence === sequence + 1 && batch.previousCrc === previousCrc;
@@ -159,7 +162,8 @@ export function readSegment(bytes: Uint8Array, knownBytes: number | undefined): 
     if (batch === undefined || decoded === undefined) break;
     // An empty batch is a seal: it proves that the batches before it were durable. The next batch overwrites it.
     if (decoded.length === 0) {
-      return { records, lastBytes, endBytes: offset, tornBytes: 0, damaged: knownBytes !== undefined };
+      const next = nextAfter(countTorn(bytes, offset + batchHeaderBytes));
+      return { records, lastBytes, endBytes: offset, tornBytes: 0, damaged: knownBytes !== undefined, next };
     }
     for (const record of decoded) records.push(record);
     sequence = batch.sequence;
@@ -171,7 +175,8 @@ export function readSegment(bytes: Uint8Array, knownBytes: number | undefined): 
     return { records, lastBytes, endBytes: offset, tornBytes: 0, damaged: offset !== knownBytes };
   }
   const damaged = hasLaterBatch(bytes, offset, salt);
-  return { records, lastBytes, endBytes: offset, tornBytes: damaged ? 0 : countTorn(bytes, offset), damaged };
+  const strayBytes = countTorn(bytes, offset);
+  return { records, lastBytes, endBytes: offset, tornBytes: damaged ? 0 : strayBytes, damaged, next: nextAfter(strayBytes) };
 }
 
 function hasLaterBatch(bytes: Uint8Array, start: number, salt: number): boolean {

@@ -1,4 +1,4 @@
-import { assert } from "@tutti/stdx";
+import { assert, isOutOfSpace } from "@tutti/stdx";
 import type { Epochs, Write } from "../core/effects.ts";
 import type { Snapshot } from "../core/entry.ts";
 import type { RecoveredState } from "../core/replica-core.ts";
@@ -11,6 +11,7 @@ import {
   type DurableEnd,
   type KnownSegment,
   type LogTail,
+  type OpenEnd,
   type RecoverOptions,
   type RecoveryReport,
 } from "./recover.ts";
@@ -79,13 +80,13 @@ const zeros = new Uint8Array(256 * 1024);
 /** File for the next segment. Created again at every start. */
 const spareName = "spare.tmp";
 
-/** Opens the log on a disk: recovers its state, and starts a new segment. */
+/** Opens the log on a disk: recovers its state, and prepares it for writes. */
 export async function openWal(options: WalOptions): Promise<Wal> {
   const blank: Epochs = { accepted: 0, current: 0, voting: options.bootstrap ?? false };
   const recovery = await recover(options.disk, options.node, blank, options);
   options.check?.(recovery.state, recovery.report);
   const writer = new WalWriter(options, recovery.state, recovery.segments, recovery.nextNumber, recovery.snapshots);
-  await writer.begin(recovery.tail);
+  await writer.begin(recovery.tail, recovery.openEnd);
   return {
     recovered: recovery.state,
     report: recovery.report,
@@ -155,19 +156,33 @@ class WalWriter {
   }
 
   /**
-   * Starts a new segment for this run, so that it neither overwrites bytes of the last run nor mistakes them for its
-   * own.
+   * Continues the last segment if it ends cleanly. Otherwise starts a new one, so that this run does not mistake bytes of the
+   * last run for its own.
    */
-  async begin(tail: LogTail | undefined): Promise<void> {
+  async begin(tail: LogTail | undefined, openEnd: OpenEnd | undefined): Promise<void> {
+    // Incomplete files of the last run may have filled the disk.
+    for (const name of await this.#disk.list()) if (name.endsWith(".tmp")) await this.#disk.remove(name);
     // Sync the directory first. The name of the last segment may not be durable if its process was killed, and the next
     // segment refers to it. After a power failure the new segment could exist without the old one.
     await this.#disk.syncDirectory();
     if (tail !== undefined) await this.#rewriteTail(tail);
-    // The last run may have left an incomplete spare file.
-    if ((await this.#disk.list()).includes(spareName)) await this.#disk.remove(spareName);
-    await this.#roll([], this.#restartAt !== undefined);
+    if (openEnd !== undefined && this.#restartAt === undefined) await this.#resume(openEnd);
+    else     await this.#roll([], this.#restartAt !== undefined);
     if (this.#restartAt !== undefined) this.#segments = this.#segments.slice(-1);
     await this.#clean();
+  }
+
+  async #resume({ number, endBytes, next, capacity }: OpenEnd): Promise<void> {
+    this.#file = await this.#disk.open(segmentName(number));
+    this.durableEnd = { number, endBytes };
+    this.#capacity = capacity;
+    this.#offset = endBytes;
+    this.#salt = next.salt;
+    this.#sequence = next.sequence - 1;
+    this.#previousCrc = next.previousCrc;
+    await this.seal();
+    await this.#file.sync();
+    this.#prepareSpare();
   }
 
   /**
@@ -181,13 +196,12 @@ class WalWriter {
     await file.close();
   }
 
-  /** Removes files that a crash left: incomplete ones, and segments of a replaced history. */
+  /** Removes the files of a replaced history that a crash left. */
   async #clean(): Promise<void> {
     const kept = new Set(this.#segments.map((segment) => segmentName(segment.number)));
     for (const position of this.#snapshots) kept.add(snapshotName(position));
     for (const name of await this.#disk.list()) {
-      const stale = (name.endsWith(".tmp") && name !== spareName) || (/^(log|snapshot)-/.test(name) && !kept.has(name));
-      if (stale) await this.#disk.remove(name);
+      if (/^(log|snapshot)-/.test(name) && !kept.has(name)) await this.#disk.remove(name);
     }
     await this.#disk.syncDirectory();
   }
@@ -302,7 +316,12 @@ class WalWriter {
    * spare file in the background, because commits would otherwise wait while a whole segment is filled with zeros.
    */
   async #beginSegment(name: string, content: Uint8Array): Promise<{ file: DiskFile; capacity: number }> {
-    const spare = await this.#spare;
+    const spare = await this.#spare?.catch(async (thrown: unknown) => {
+      // The disk may have been full long ago. A new file takes the place of that one.
+      if (!isOutOfSpace(thrown)) throw thrown;
+      await this.#disk.remove(spareName);
+      return undefined;
+    });
     this.#spare = undefined;
     let file = spare;
     let capacity = this.#segmentBytes;
@@ -317,19 +336,28 @@ class WalWriter {
     await this.#disk.rename(spareName, name);
     await this.#disk.syncDirectory();
     file = await this.#disk.open(name);
+    this.#prepareSpare();
+    return { file, capacity };
+  }
+
+  #prepareSpare(): void {
     this.#spare = this.#fillSpare(this.#segmentBytes);
     // The next caller that awaits the spare file gets the error. This handler only prevents an unhandled rejection.
     this.#spare.catch(() => undefined);
-    return { file, capacity };
   }
 
   async #fillSpare(capacity: number): Promise<DiskFile> {
     const file = await this.#disk.open(spareName);
+    try {
     for (let at = 0; at < capacity; at += zeros.length) {
       await file.write(zeros.subarray(0, Math.min(zeros.length, capacity - at)), at);
     }
     await file.sync();
     return file;
+    } catch (thrown) {
+ await file.close();
+ throw thrown;
+}
   }
 
   openWriter(head: SnapshotHead): Promise<SnapshotWriter> {

@@ -72,6 +72,18 @@ function modelOf(wal: Wal): Model {
 const blank: Model = { entries: [], epochs: { accepted: 0, current: 0, voting: true }, snapshot: 0n };
 
 describe("the write-ahead log", () => {
+  test("restarts continue the last segment, sealed or not", async () => {
+    const disk = createSimDisk();
+    for (let counter = 1; counter <= 10; counter += 1) {
+      const wal = await open(disk);
+      expect(wal.recovered.log.entries).toHaveLength(counter - 1);
+      await wal.persist([append(entry(1, counter))]);
+      if (counter % 2 === 0) await wal.seal();
+      await wal.close();
+    }
+    expect((await disk.list()).filter((name) => name.startsWith("log-"))).toEqual([segmentName(1)]);
+  });
+
   test("returns the durable writes, across segments and restarts", async () => {
     const disk = createSimDisk();
     const writes: Write[] = [epochs(1, 0), epochs(1, 1)];
