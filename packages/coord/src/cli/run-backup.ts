@@ -1,4 +1,6 @@
 import { readFile, rm, writeFile } from "node:fs/promises";
+import { get as getHttp, type IncomingMessage } from "node:http";
+import { get as getHttps } from "node:https";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { makeDirectoryDurably, renameWithRetry, syncDirectory } from "@tutti/stdx/files";
@@ -23,24 +25,31 @@ The backup has every write that was acknowledged before the command, and is veri
 --allow-stale accepts the data of a server that has lost its leader. --timeout-ms limits its silence, default 60000.
 `;
 
+const redirectsMax = 20;
+
 interface AdminServer {
   readonly admin: string;
   readonly authorization: string;
   readonly silenceMsMax: number;
 }
 
-/** Returns a response whose body has arrived. */
+/** Returns a response whose body has arrived. `fetch` would give up after five minutes of silence, whatever the limit is. */
 async function download(url: URL, { authorization, silenceMsMax }: AdminServer): Promise<Response> {
   const silence = new AbortController();
   const timer = setTimeout(() => silence.abort(), silenceMsMax);
   try {
-    const response = await fetch(url, { headers: { authorization }, signal: silence.signal });
+    const get = url.protocol === "https:" ? getHttps : getHttp;
+    const response = await new Promise<IncomingMessage>((resolve, reject) => {
+      get(url, { headers: { authorization }, signal: silence.signal }, resolve).on("error", reject);
+    });
+    timer.refresh();
     const chunks: Uint8Array[] = [];
-    for await (const chunk of response.body ?? []) {
+    for await (const chunk of response) {
       chunks.push(chunk as Uint8Array);
       timer.refresh();
     }
-    return new Response(Buffer.concat(chunks), response);
+    const headers = Object.entries(response.headers).map(([name, value]): [string, string] => [name, String(value)]);
+    return new Response(Buffer.concat(chunks), { status: response.statusCode ?? 0, headers });
   } catch (cause) {
     const limit = silence.signal.aborted ? ` for ${silenceMsMax} ms; use another server, or raise --timeout-ms` : "";
     throw new CoordError("connection-lost", `no response from ${url.origin}${limit}`, { cause });
@@ -50,8 +59,13 @@ async function download(url: URL, { authorization, silenceMsMax }: AdminServer):
 }
 
 async function request(server: AdminServer, command: string): Promise<Response> {
-  const url = new URL(`/commands/${command}`, server.admin);
-  const response = await download(url, server);
+  let url = new URL(`/commands/${command}`, server.admin);
+  const { origin } = url;
+  let response = await download(url, server);
+  for (let count = 0; count < redirectsMax && !response.ok && response.headers.has("location"); count += 1) {
+    url = new URL(response.headers.get("location") ?? "", url);
+    response = await download(url, url.origin === origin ? server : { ...server, authorization: "" });
+  }
   if (response.ok) return response;
   const { status } = response;
   const why = status === 403 || status === 401 ? "auth-failed" : status === 503 ? "connection-lost" : "unimplemented";
