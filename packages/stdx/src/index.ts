@@ -37,3 +37,5 @@ export {
 } from "./warnings.ts";
 export { withValidCallback } from "./with-valid-callback.ts";
 export { withoutCode } from "./without-code.ts";
+export { isOutOfSpace } from "./is-out-of-space.ts";
+export { surviveFullDisk, type SurvivingServer } from "./survive-full-disk.ts";

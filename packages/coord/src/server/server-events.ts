@@ -1,6 +1,8 @@
-import type { EventNames } from "@tutti/stdx";
-import type { EventEmitter } from "eventemitter3";
+import { type EventNames, guardListeners, guardLogger } from "@tutti/stdx";
+import { EventEmitter } from "eventemitter3";
 import type { ServerEvents, EmitEvent } from "../ports/server-event.ts";
+import type { Logger } from "../ports/logger.ts";
+import { logEvents } from "./logger.ts";
 import type { ServerMode } from "./server-mode.ts";
 
 /** Events of a running server. */
@@ -9,7 +11,7 @@ export interface CoordServerEvents extends ServerEvents {
   mode: [event: { readonly mode: ServerMode }];
 }
 
-export const serverEventNames: EventNames<CoordServerEvents> = {
+const serverEventNames: EventNames<CoordServerEvents> = {
   owner: "a server",
   names: {
     mode: true,
@@ -23,6 +25,12 @@ export const serverEventNames: EventNames<CoordServerEvents> = {
     audit: true,
   },
 };
+
+export function createServerEvents(logger: Logger | undefined): EventEmitter<CoordServerEvents> {
+  const events = guardListeners(new EventEmitter<CoordServerEvents>(), serverEventNames);
+  if (logger !== undefined) logEvents(events, guardLogger(logger));
+  return events;
+}
 
 /** Returns a function that emits events. Listeners run later, so that their exceptions cannot interrupt the server. */
 export function createEmit(events: EventEmitter<CoordServerEvents>): EmitEvent {

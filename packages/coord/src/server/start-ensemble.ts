@@ -3,7 +3,8 @@ import { join } from "node:path";
 import { showValue } from "@tutti/stdx";
 import { CoordError } from "../coord-error.ts";
 import { resolveServerOptions, type ServerOptions, warnOfUnknownServerOptions } from "./server-options.ts";
-import { type CoordServer, startNode } from "./start-node.ts";
+import { startDurableNode } from "./start-durable-node.ts";
+import type { CoordServer } from "./start-node.ts";
 
 /** Options of all servers. The ensemble chooses their ports and directories. */
 export interface EnsembleOptions extends Omit<ServerOptions, "port" | "dataDir"> {
@@ -125,7 +126,7 @@ class EmbeddedServer implements EnsembleServer {
     if (this.#server !== undefined) return;
     const { options, ...membership } = this.#parts;
     const resolved = resolveServerOptions({ ...options, port: this.#port });
-    const server = await startNode(resolved, { ...membership, bootstrap: false });
+    const server = await startDurableNode(resolved, (start) => start({ ...membership, bootstrap: false }));
     this.#server = server;
     this.#port = server.address.port;
     this.connectString = server.connectString;

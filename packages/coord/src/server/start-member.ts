@@ -13,7 +13,8 @@ import { locateData } from "./locate-data.ts";
 import { addressFormat } from "./config-node.ts";
 import { coordErrorOf, type Membership } from "./open-pipeline.ts";
 import { resolveServerOptions, type ServerOptions, warnOfUnknownServerOptions } from "./server-options.ts";
-import { type CoordServer, startNode } from "./start-node.ts";
+import { startDurableNode } from "./start-durable-node.ts";
+import type { CoordServer } from "./start-node.ts";
 import { closeOnAbort } from "./start-server.ts";
 import { WaitReport } from "./wait-report.ts";
 
@@ -135,6 +136,8 @@ export async function startMember(options: MemberOptions): Promise<CoordServer> 
       `dataDir must be the path of a directory, got ${showValue(options.dataDir)}`,
     );
   const config: EnsembleConfig = new Map([...servers].map(([member, server]) => [member, specOf(member, server)]));
+  const directory = await locateData(options.dataDir);
+  const member = await startDurableNode({ ...resolved, dataDir: directory }, async (start) => {
   const roster = createServerRoster(config, addressFormat, resolved.logger);
   const wait = new WaitReport(roster);
   const transport = await createTcpTransport({
@@ -152,20 +155,20 @@ export async function startMember(options: MemberOptions): Promise<CoordServer> 
     throw listenErrorOf(thrown);
   });
   try {
-    const directory = await locateData(options.dataDir);
     const membership: Membership = {
       ...{ id, transport, bootstrap, roster, members: membersOf(config), servers: config },
       storage: createFileDisk(directory),
       waitsFor: (replica) => wait.explain(replica),
       ...(linkTls && { reloadLinkTls: (tls) => transport.reloadTls({ ...linkTls, ...tls }) }),
     };
-    const server = await startNode({ ...resolved, dataDir: directory }, membership);
-    closeOnAbort(server, signal);
-    return server;
+    return await start(membership);
   } catch (thrown) {
     await transport.close();
     throw thrown;
   }
+  });
+  closeOnAbort(member, signal);
+  return member;
 }
 
 function checkServers(servers: MemberOptions["servers"] | undefined): void {

@@ -1,6 +1,6 @@
 import type { Replica } from "@tutti/consensus";
-import { guardLogger, assert, formatAddress, guardListeners } from "@tutti/stdx";
-import { EventEmitter } from "eventemitter3";
+import { guardLogger, assert, formatAddress } from "@tutti/stdx";
+import type { EventEmitter } from "eventemitter3";
 import type { EventSource } from "../client/session.ts";
 import { CoordError } from "../coord-error.ts";
 import type { ByteChannel, Dialable } from "../ports/byte-channel.ts";
@@ -8,7 +8,7 @@ import type { Pipeline } from "../pipeline/pipeline.ts";
 import { answerWord } from "./answer-word.ts";
 import type { ServerAddress } from "./client-port.ts";
 import type { Logger } from "../ports/logger.ts";
-import { logEvents, logLeader } from "./logger.ts";
+import { logLeader } from "./logger.ts";
 import {
   coordErrorOf,
   type Membership,
@@ -18,7 +18,7 @@ import {
 } from "./open-pipeline.ts";
 import { createEmbeddedChannel } from "./embedded-channel.ts";
 import { keepTime } from "./keep-time.ts";
-import { type CoordServerEvents, createEmit, serverEventNames } from "./server-events.ts";
+import { type CoordServerEvents, createEmit, createServerEvents } from "./server-events.ts";
 import { modeOf, type ServerMode } from "./server-mode.ts";
 import { openPorts, type ServerPorts } from "./open-ports.ts";
 import type { ResolvedOptions } from "./server-options.ts";
@@ -50,7 +50,7 @@ export interface CoordServer extends AsyncDisposable, Dialable {
   reloadTls(certificates: ServerCertificates, port?: "clients" | "admin" | "metrics" | "links"): void;
   /** Resolves when the server first has a leader and serves clients, or when it has stopped. */
   readonly serving: Promise<void>;
-  /** Resolves when the server has stopped: with the error that stopped it, or undefined after `close`. */
+  /** Resolves when the server has stopped: with the error that stopped it, or undefined after `close`. A full disk only pauses it. */
   readonly stopped: Promise<CoordError | undefined>;
   /** Opens a connection within this process, without a socket. `connect(server)` uses it. */
   dial(): ByteChannel;
@@ -70,11 +70,9 @@ export interface CoordServer extends AsyncDisposable, Dialable {
 }
 
 /** Starts a standalone server in memory, or a server with a replicated log if there is a `membership`. */
-export async function startNode(options: ResolvedOptions, membership: Membership | undefined): Promise<CoordServer> {
+export async function startNode(options: ResolvedOptions, membership: Membership | undefined, events: EventEmitter<CoordServerEvents> = createServerEvents(options.logger)): Promise<CoordServer> {
   const startedMs = processClock.monotonicMs();
-  const events = guardListeners(new EventEmitter<CoordServerEvents>(), serverEventNames);
   const logger = options.logger === undefined ? undefined : guardLogger(options.logger);
-  if (logger !== undefined) logEvents(events, logger);
   const opened: { ports?: ServerPorts } = {};
   const counts = { connectionRefused: 0, authFailed: 0, sessionExpired: 0 };
   const emit = createEmit(events);
@@ -166,7 +164,10 @@ function createServer({ context, ports, events, logger, stop, membership }: Serv
     stop();
     pipeline.closeAll();
     await ports.close();
-    await replica?.close();
+    await replica?.close().catch((thrown: unknown) => {
+      // A disk that has stopped the server may fail again.
+      if (error === undefined) throw thrown;
+    });
     if (error === undefined) logger?.info("stopped");
     else logger?.error(error.message);
     resolveStopped(error);

@@ -3,6 +3,7 @@ import { CoordError } from "../coord-error.ts";
 import { locateData } from "./locate-data.ts";
 import type { Membership } from "./open-pipeline.ts";
 import { resolveServerOptions, type ServerOptions, warnOfUnknownServerOptions } from "./server-options.ts";
+import { startDurableNode } from "./start-durable-node.ts";
 import { type CoordServer, startNode } from "./start-node.ts";
 
 /** Id of a standalone server. */
@@ -35,7 +36,8 @@ export async function startCheckedServer(options: ServerOptions): Promise<CoordS
   }
   if (dataDir === undefined) return serveAlone(await startNode(resolved, undefined), signal);
   const directory = await locateData(dataDir);
-  return serveAlone(await startNode({ ...resolved, dataDir: directory }, standaloneMembership(directory)), signal);
+  const server = await startDurableNode({ ...resolved, dataDir: directory }, (start) => start(standaloneMembership(directory)));
+  return serveAlone(server, signal);
 }
 
 async function serveAlone(server: CoordServer, signal: AbortSignal | undefined): Promise<CoordServer> {

@@ -1,4 +1,4 @@
-import { processClock } from "@tutti/stdx";
+import { isOutOfSpace, processClock } from "@tutti/stdx";
 import type { LogSettings } from "../core/topic-settings.ts";
 import { PartitionState, type StoredPartitionState } from "../core/partition-state.ts";
 import { type BatchHeader, offsetAfter } from "../core/record-batch.ts";
@@ -6,6 +6,7 @@ import type { LogDirectory } from "../ports/log-files.ts";
 import { TopicsError } from "../topics-error.ts";
 import { DamageWatch } from "./damage-watch.ts";
 import { openSegments } from "./open-segments.ts";
+import { rewriteUnsynced } from "./rewrite-unsynced.ts";
 import { startTimeOf, type Segment } from "./segment.ts";
 import { SegmentList } from "./segment-list.ts";
 import { recoverSwap } from "./swap-segments.ts";
@@ -14,6 +15,7 @@ import { recoverSwap } from "./swap-segments.ts";
 const writeBytesMax = 8_388_608;
 /** Appends wait for the sync of a full segment. From this share of its size on, most of that work is done before. */
 const earlySyncShare = 0.5;
+const recoveryDelayMs = 250;
 const timerMsMax = 2 ** 31 - 1;
 
 export interface PartitionLogOptions {
@@ -74,7 +76,9 @@ export class PartitionLog {
   readonly #damage: DamageWatch;
   /** The last failure, also if the log has recovered from it. */
   #lastFailure: TopicsError | undefined;
-  #isSyncing = false;
+  /** Cancels the next attempt to recover from a full disk. undefined: none is planned. */
+  #cancelRecovery: (() => void) | undefined;
+  #isClosed = false;
   /** Records since the last sync, for `flush.messages`. */
   #unsyncedCount = 0;
   /** Cancels the sync for `flush.ms`. undefined: none is planned. */
@@ -117,7 +121,7 @@ export class PartitionLog {
     return this.#active.baseOffset;
   }
 
-  /** Reason why the partition refuses batches until it is opened again; undefined: it does not. */
+  /** Reason why the partition refuses batches; undefined: it does not. */
   get failure(): TopicsError | undefined {
     return this.#failure;
   }
@@ -258,19 +262,18 @@ export class PartitionLog {
         cause,
       });
       this.#options.warn(this.#failure.message);
+      this.#planRecovery(cause);
     });
   }
 
   async #sync(): Promise<void> {
     this.#unsyncedCount = 0;
-    this.#isSyncing = true;
     await this.#active.sync();
-    this.#isSyncing = false;
   }
 
   /**
    * Refuses the batches that were not stored, and returns to the state of the disk. After a failed sync that state is
-   * unknown, so the partition refuses all further batches until it is opened again.
+   * unknown, so the partition refuses all further batches until it is opened again, or has recovered from a full disk.
    */
   async #fail(thrown: unknown, taken: readonly QueuedBatch[]): Promise<void> {
     const reason = thrown instanceof Error ? thrown.message : String(thrown);
@@ -278,24 +281,43 @@ export class PartitionLog {
       cause: thrown,
     });
     this.#failure = this.#lastFailure = failure;
-    if (!this.#isSyncing && this.#options.isReplica !== true) {
-      try {
-        await this.#active.cut();
-        // Otherwise refused batches could return after a power cut.
-        if (this.#options.isSynced) await this.#sync();
-        this.state = await this.#stateOfDisk();
-        this.#plannedBytes = this.#active.byteCount;
-        this.#plannedFirstMs = this.#active.firstTimestampMs;
-        this.#failure = undefined;
-      } catch {
-        // The disk does not answer. The failure stays.
-      }
-    }
+    if (this.#active.hasFailedSync) this.#planRecovery(thrown);
+    else if (this.#options.isReplica !== true) await this.#recover();
     // Batches that could not be cut off may return when the partition is opened again.
     const maybeApplied = this.#failure !== undefined;
     const error = new TopicsError(failure.code, failure.plainMessage, { cause: thrown, maybeApplied });
     for (const lost of [...taken, ...this.#queue.splice(0)]) if (lost.kind === "batch") lost.settle?.(error);
     this.onChanged();
+  }
+
+  /** Returns to the acknowledged batches. If the disk does not allow that, the failure stays. */
+  async #recover(): Promise<void> {
+    const active = this.#active;
+    try {
+      if (active.hasFailedSync) await rewriteUnsynced(active, active.byteCount, this.#options.name);
+      await active.cut();
+      // Otherwise refused batches could return after a power cut.
+      if (this.#options.isSynced) await this.#sync();
+      this.state = await this.#stateOfDisk();
+      this.#plannedBytes = active.byteCount;
+      this.#plannedFirstMs = active.firstTimestampMs;
+      this.#failure = undefined;
+    } catch (thrown) {
+      if (thrown instanceof TopicsError && thrown.code === "storage-damaged") this.#failure = thrown;
+      this.#planRecovery(thrown);
+    }
+  }
+
+  /** A member recovers as a whole, from the log of its ensemble. */
+  #planRecovery(cause: unknown): void {
+    if (!isOutOfSpace(cause) || this.#options.isReplica === true) return;
+    const attempt = (): void => {
+      this.#cancelRecovery = undefined;
+      if (this.#failure === undefined || this.#isClosed) return;
+      if (this.#flushing === undefined) this.#flushing = this.#recover().then(() => this.#flush());
+      else this.#planRecovery(cause);
+    };
+    this.#cancelRecovery ??= processClock.after(recoveryDelayMs, attempt, { unref: true });
   }
 
   async #stateOfDisk(): Promise<PartitionState> {
@@ -337,7 +359,7 @@ export class PartitionLog {
 
   /** The next batch begins a segment. */
   beginSegment(): void {
-    if (this.#plannedBytes > 0) this.#planRoll();
+    if (this.#plannedBytes > 0 && this.#failure === undefined) this.#planRoll();
   }
 
   /** Continues with a state from a snapshot. */
@@ -404,7 +426,9 @@ export class PartitionLog {
   /** Writes what is queued and closes the files. `isDeleted`: it writes no index, because that needs space. */
   async close({ isDeleted = false }: { readonly isDeleted?: boolean } = {}): Promise<void> {
     while (this.#flushing !== undefined) await this.#flushing;
+    this.#isClosed = true;
     this.#cancelSync?.();
+    this.#cancelRecovery?.();
     this.#damage.close();
     await this.#segments.settled();
     try {
@@ -415,6 +439,12 @@ export class PartitionLog {
     } catch (thrown) {
       // All records are written. Without the index, the next start reads the segment again.
       this.#options.warn(`failed to close ${this.#options.name}: ${String(thrown)}`);
+    }
+    if (!isDeleted && this.#active.hasFailedSync) {
+      // The next start must not take pages for stored that only the cache has. An ensemble repeats what a member removes.
+      const { name, isReplica, warn } = this.#options;
+      const end = isReplica === true ? this.#active.promisedBytes : this.#active.byteCount;
+      await rewriteUnsynced(this.#active, end, name).catch((thrown: unknown) => warn(`failed to close ${name}: ${String(thrown)}`));
     }
     this.#failure ??= new TopicsError("closed", `${this.#options.name} is closed`);
     await this.#segments.close();

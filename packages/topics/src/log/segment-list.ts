@@ -48,7 +48,12 @@ export class SegmentList {
   async roll(baseOffset: number, state: StoredPartitionState): Promise<void> {
     await this.active.storeIndex(this.#directory, state);
     const file = await this.#directory.open(segmentName(baseOffset, "log"));
-    await this.#directory.sync();
+    await this.#directory.sync().catch(async (thrown: unknown) => {
+      // The active segment goes on, so no later one may exist.
+      await file.close();
+      await this.#directory.remove(segmentName(baseOffset, "log"));
+      throw thrown;
+    });
     this.#segments.push(new Segment(baseOffset, file));
   }
 

@@ -9,6 +9,7 @@ const indexIntervalBytes = 65_536;
 const cursorsMax = 16;
 /** New bytes that are worth a sync in the background. */
 const earlySyncBytes = 33_554_432;
+const rewriteBytes = 1_048_576;
 
 /** Everything about a segment that is not in its batches, or costs reading all of them. */
 export interface StoredIndex {
@@ -73,9 +74,13 @@ export class Segment {
   readonly #cursors: BatchPlace[] = [];
   #readers = 0;
   #isClosing = false;
-  /** A sync in the background. One that has failed stays, because the system reports a lost write only once. */
-  #earlySync: Promise<void> | undefined;
-  /** Size of the segment when the last such sync began. */
+  /** True from a failed sync until `rewrite` has succeeded. */
+  hasFailedSync = false;
+  /** The last sync, unless it has succeeded. One that has failed stays, because the system reports a lost write only once. */
+  #syncing: Promise<void> | undefined;
+  /** Bytes that are known to be durable. */
+  #syncedBytes = 0;
+  /** Size of the segment when the last sync in the background began. */
   #earlySyncedBytes = 0;
 
   constructor(baseOffset: number, file: LogFile) {
@@ -158,18 +163,41 @@ export class Segment {
   }
 
   sync(): Promise<void> {
-    return this.#earlySync?.then(() => this.#file.sync()) ?? this.#file.sync();
+    const { byteCount } = this;
+    const syncing = this.#syncing?.then(() => this.#file.sync()) ?? this.#file.sync();
+    this.#syncing = syncing;
+    syncing.then(
+      () => {
+        this.#syncedBytes = byteCount;
+        if (this.#syncing === syncing) this.#syncing = undefined;
+      },
+      () => (this.hasFailedSync = true),
+    );
+    return syncing;
+  }
+
+  /** Bytes that this run or an earlier one may have reported as durable. */
+  get promisedBytes(): number {
+    return Math.max(this.#syncedBytes, Math.min(this.byteCount, this.#file.byteCount));
+  }
+
+  /** Cuts the file at `end`, and writes and syncs its unsynced bytes again. `verify` gets their start. */
+  async rewrite(end: number, verify: (start: number) => Promise<void>): Promise<void> {
+    await this.#file.truncate(end);
+    for (let at = this.#syncedBytes; at < end; at += rewriteBytes)
+      await this.#file.write([await this.#file.read(at, Math.min(rewriteBytes, end - at))], at);
+    await this.#file.sync();
+    await verify(this.#syncedBytes);
+    this.#syncedBytes = end;
+    this.#syncing = undefined;
+    this.hasFailedSync = false;
   }
 
   /** Begins a sync that nobody waits for, if there are enough new bytes. The next `sync` reports its failure. */
   syncEarly(): void {
-    if (this.#earlySync !== undefined || this.byteCount - this.#earlySyncedBytes < earlySyncBytes) return;
+    if (this.#syncing !== undefined || this.byteCount - this.#earlySyncedBytes < earlySyncBytes) return;
     this.#earlySyncedBytes = this.byteCount;
-    this.#earlySync = this.use(() => this.#file.sync());
-    this.#earlySync.then(
-      () => (this.#earlySync = undefined),
-      () => undefined,
-    );
+    this.use(() => this.sync()).catch(() => undefined);
   }
 
   /** Removes what follows the batches of the index. */
@@ -219,7 +247,7 @@ export class Segment {
   async loadIndex(directory: LogDirectory): Promise<StoredPartitionState | undefined> {
     const stored = await this.storedIndex(directory);
     if (stored === undefined || stored.byteCount > this.#file.byteCount) return undefined;
-    this.byteCount = stored.byteCount;
+    this.byteCount = this.#syncedBytes = stored.byteCount;
     this.#offsets = [...stored.offsets];
     this.#positions = [...stored.positions];
     this.#timestamps = [...stored.timestamps];

@@ -3,6 +3,7 @@ import { stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import type { Disk } from "@tutti/consensus";
+import { isOutOfSpace } from "@tutti/stdx";
 import type { StoreSpace } from "../ports/log-files.ts";
 import type { Logger } from "../ports/logger.ts";
 import { TopicsError } from "../topics-error.ts";
@@ -12,6 +13,8 @@ export interface SpaceOptions {
   readonly reserveBytes?: number | undefined;
   /** True for a member of an ensemble. It cannot reject a committed change, so its writes wait for space. */
   readonly isMember?: boolean;
+  /** Makes writes fail that wait for space. */
+  readonly signal?: AbortSignal | undefined;
   /** Set for a store that serves clients. Only such a store keeps a ballast file. */
   readonly logger?: Pick<Logger, "info" | "warn">;
 }
@@ -21,10 +24,6 @@ const mebibyte = 1_048_576;
 const staleMs = 100;
 const staleBytes = 262_144;
 const retryMs = 200;
-
-function isOutOfSpace(thrown: unknown): boolean {
-  return thrown instanceof Error && (/^(ENOSPC|EDQUOT)\b/.test(thrown.message) || isOutOfSpace(thrown.cause));
-}
 
 function measure(directory: string): { readonly freeBytes: number; readonly totalBytes: number } {
   try {
@@ -152,12 +151,24 @@ export class DiskSpace implements StoreSpace {
   guard<T>(write: () => Promise<T>): Promise<T> {
     return write().catch((thrown: unknown) => {
       if (!isOutOfSpace(thrown)) throw thrown;
-      this.#borrowedBytes ||= statSync(this.#ballastPath, { throwIfNoEntry: false })?.size ?? 0;
-      rmSync(this.#ballastPath, { force: true });
-      this.#ballast = undefined;
-      this.freeBytes();
+      this.#dropBallast();
       return write().catch((again: unknown) => this.#waitForSpace(write, again));
     });
+  }
+
+  /** Waits for a sync. If the disk is full, it fails, and leaves space for the recovery. */
+  watchSync(syncing: Promise<void>): Promise<void> {
+    return syncing.catch((thrown: unknown) => {
+      if (isOutOfSpace(thrown)) this.#dropBallast();
+      throw thrown;
+    });
+  }
+
+  #dropBallast(): void {
+    this.#borrowedBytes ||= statSync(this.#ballastPath, { throwIfNoEntry: false })?.size ?? 0;
+    rmSync(this.#ballastPath, { force: true });
+    this.#ballast = undefined;
+    this.freeBytes();
   }
 
   async #waitForSpace<T>(write: () => Promise<T>, first: unknown): Promise<T> {
@@ -165,7 +176,7 @@ export class DiskSpace implements StoreSpace {
     this.#waitingCount += 1;
     try {
       if (this.#waitingCount === 1) this.#options.logger?.warn(this.findProblem() ?? "");
-      while (!this.#isStopped) {
+      while (!this.#isStopped && this.#options.signal?.aborted !== true) {
         await delay(retryMs);
         try {
           return await write();
@@ -189,20 +200,21 @@ export class DiskSpace implements StoreSpace {
   }
 }
 
-/** Returns a disk for the log of an ensemble whose writes wait for space. */
+/** Returns a disk for the log of an ensemble whose writes wait for space. Its syncs fail instead. */
 export function guardDisk(disk: Disk, space: DiskSpace): Disk {
   const lock = disk.lock?.bind(disk);
   return {
     ...disk,
     ...(lock && { lock: () => space.guard(lock) }),
     rename: (source, target) => space.guard(() => disk.rename(source, target)),
+    syncDirectory: () => space.watchSync(disk.syncDirectory()),
     async open(name) {
       const file = await space.guard(() => disk.open(name));
       const writeDurably = file.writeDurably?.bind(file);
       return {
         write: (bytes, offset) => space.guard(() => file.write(bytes, offset)),
-        ...(writeDurably && { writeDurably: (bytes, offset) => space.guard(() => writeDurably(bytes, offset)) }),
-        sync: () => file.sync(),
+        ...(writeDurably && { writeDurably: (bytes, offset) => space.watchSync(writeDurably(bytes, offset)) }),
+        sync: () => space.watchSync(file.sync()),
         close: () => file.close(),
       };
     },

@@ -32,7 +32,7 @@ function logDirectoryOf(directory: string, files: OpenFiles, space: DiskSpace): 
       await files.keepOpen(join(directory, name));
       await removeWithRetry(join(directory, name));
     },
-    sync: () => syncDirectory(directory),
+    sync: () => space.watchSync(syncDirectory(directory)),
   };
 }
 

@@ -21,15 +21,13 @@ import { idleClock } from "../node/idle-clock.ts";
 import { openFileStore } from "../node/file-store.ts";
 import type { Logger } from "../ports/logger.ts";
 import type { Node } from "../protocol/topic-requests.ts";
-import { Cluster } from "../remote/cluster.ts";
-import { remoteTopics } from "../remote/remote-backend.ts";
 import { storageErrorOf, TopicsError } from "../topics-error.ts";
 import { superUsersOf } from "./access/client-access.ts";
 import { Connection } from "./connection.ts";
 import { FetchBudget } from "./fetch-budget.ts";
 import { listenForClients, loadSecurity } from "./listen-for-clients.ts";
 import { type ChannelParts, memberDialer } from "./member-channels.ts";
-import { openMonitoring } from "./monitoring.ts";
+import { type Monitoring, openMonitoring } from "./monitoring.ts";
 import { RequestLatencies } from "./request-latencies.ts";
 import type { ServedNode } from "./served-node.ts";
 import type { KafkaMember, KafkaMemberOptions, KafkaMemberServer } from "./start-kafka-member.ts";
@@ -46,8 +44,16 @@ const creationMsMax = 10_000;
 /** Time that requests wait for an election. Clients then need not try again, which takes longer. */
 const leaderMsMax = 2000;
 
-/** Opens a server of an ensemble whose options are checked. `own`: its addresses. */
-export async function openKafkaMember(options: KafkaMemberOptions, own: KafkaMemberServer): Promise<KafkaMember> {
+/** A server of an ensemble from one start to its stop. */
+interface MemberRun extends Monitoring, Pick<KafkaMember, "address" | "reloadUsers" | "stopped" | "close"> {
+  readonly dial: DialMember;
+  readonly seeds: readonly Node[];
+  readonly leaderId: () => number | undefined;
+  readonly reloadTls: (tls: ServerTls | TransportTls, port?: "links") => void;
+}
+
+/** Opens a server of an ensemble whose options are checked. `own`: its addresses. The signal ends its waits for space. */
+export async function openKafkaMember(options: KafkaMemberOptions, own: KafkaMemberServer, signal?: AbortSignal): Promise<MemberRun> {
   const { id, servers, directory, bootstrap, cleanEveryMs = 30_000 } = options;
   const logger = resolveLogger(options);
   const security = await loadSecurity(options);
@@ -58,12 +64,14 @@ export async function openKafkaMember(options: KafkaMemberOptions, own: KafkaMem
     );
   const host = options.listenHost ?? own.host;
   const roster = createServerRoster(servers, addressFormat, logger);
-  const store = await openFileStore(directory, { isMember: true, logger, reserveBytes: options.diskReserveBytes });
+  const store = await openFileStore(directory, { isMember: true, logger, signal, reserveBytes: options.diskReserveBytes });
   const { space } = store;
   let member: TopicsMember | undefined;
   let node: ServedNode | undefined;
+  const streams = new Set<Duplex>();
   const serve = (peer: number, stream: Duplex): void => {
     if (node === undefined) return void stream.destroy();
+    streams.add(stream.once("close", () => streams.delete(stream)));
     const clientHost = roster.current(peer)?.host ?? "";
     new Connection(stream, { node, logger, clientHost, local: clientAddressOf(own), mayCopy: true }).start();
   };
@@ -96,7 +104,12 @@ export async function openKafkaMember(options: KafkaMemberOptions, own: KafkaMem
     const reloadTls = (tls: ServerTls | TransportTls, port?: "links"): void =>
       port === "links" ? reloadLinks(transport, tls as TransportTls) : listener.reloadTls(tls as ServerTls);
     const seeds = nodesOf([...servers.keys()], roster);
-    return handleOf({ id, address, member, ports, dial, logger, seeds, reloadTls, reloadUsers: listener.reloadUsers });
+    void member.stopped.then(() => {
+      // The server's own client must connect to the next run.
+      node = undefined;
+      for (const stream of streams) stream.destroy();
+    });
+    return { address, dial, seeds, reloadTls, reloadUsers: listener.reloadUsers, ...lifeOf(member, ports, logger) };
   } catch (thrown) {
     if (member === undefined) await store.release();
     else await member.close();
@@ -225,36 +238,17 @@ function memberNode(
   };
 }
 
-interface MemberParts extends Pick<KafkaMember, "id" | "address" | "reloadTls" | "reloadUsers"> {
-  readonly member: TopicsMember;
-  readonly ports: Awaited<ReturnType<typeof openMonitoring>>;
-  readonly dial: DialMember;
-  readonly seeds: readonly Node[];
-  readonly logger: Logger;
-}
-
-function handleOf({ id, address, member, ports, dial, seeds, logger, ...reloads }: MemberParts): KafkaMember {
-  const cluster = new Cluster({ dial: ({ nodeId }, signal) => dial(nodeId, signal), seeds });
-  const topics = remoteTopics(cluster);
+function lifeOf(
+  member: TopicsMember,
+  ports: Awaited<ReturnType<typeof openMonitoring>>,
+  logger: Logger,
+): Monitoring & Pick<MemberRun, "stopped" | "close" | "leaderId"> {
   let closing: Promise<void> | undefined;
-  // The consumers commit and leave while the member still serves them.
-  const close = (): Promise<void> =>
-    (closing ??= topics
-      .close()
-      .then(ports.close)
-      .then(() => member.close()));
+  const close = (): Promise<void> => (closing ??= ports.close().then(() => member.close()));
   const stopped = member.stopped.then(async (error) => {
     if (error !== undefined) logger.error(error.message);
-    // Calls cannot succeed without the member, so they must not wait for their timeout.
-    cluster.close();
     await close();
     return error;
   });
-  return {
-    ...{ id, address, topics, stopped, close, ...reloads, ...ports.monitoring },
-    get leaderId() {
-      return member.leader?.id;
-    },
-    [Symbol.asyncDispose]: close,
-  };
+  return { stopped, close, leaderId: () => member.leader?.id, ...ports.monitoring };
 }

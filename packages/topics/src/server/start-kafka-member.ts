@@ -160,6 +160,6 @@ export async function startKafkaMember(options: KafkaMemberOptions): Promise<Kaf
   for (const server of options.servers.values())
     checkOptions("startKafkaMember: an entry of servers", server, serverNames);
   // Loaded only if needed, because a single server must start quickly and with little memory.
-  const { openKafkaMember } = await import("./open-kafka-member.ts");
-  return openKafkaMember(options, own);
+  const { openMemberHandle } = await import("./kafka-member-handle.ts");
+  return openMemberHandle(options, own);
 }

@@ -1,0 +1,72 @@
+import { isOutOfSpace } from "./is-out-of-space.ts";
+import { createBackoff } from "./retry.ts";
+
+/** A server from one start to its stop. */
+interface Run {
+  /** Resolves when its files and ports are closed: with the error that stopped it, or undefined after `close`. */
+  readonly stopped: Promise<unknown>;
+  readonly close: () => Promise<void>;
+}
+
+interface Restarts<Server> {
+  /** Starts the next run. The signal aborts when the server is closed. */
+  readonly start: (signal: AbortSignal) => Promise<Server>;
+  readonly logger: Readonly<Record<"info" | "warn" | "error", (message: string) => void>> | undefined;
+}
+
+export interface SurvivingServer<Server> extends Run {
+  /** The latest run. It has stopped while there is a `problem`. */
+  readonly current: Server;
+  /** undefined: the server does not wait for space. */
+  readonly problem: string | undefined;
+  /** Changes a setting of the current run and of all later ones. Replaces the earlier change with this name. */
+  readonly change: <Result>(name: string, apply: (server: Server) => Result) => Result;
+}
+
+const fullDisk = "the disk is full; this server recovers from its log when there is space";
+
+/**
+ * Starts a server again whenever a full disk has stopped it. After a failed sync the system may have dropped the written pages, and a
+ * second sync would still succeed. So only a recovery can tell what is stored.
+ */
+export function surviveFullDisk<Server extends Run>(first: Server, { start, logger }: Restarts<Server>): SurvivingServer<Server> {
+  const closing = new AbortController();
+  const { signal } = closing;
+  const backoff = createBackoff({ firstDelayMs: 100, delayMsMax: 2000 }, { signal });
+  const changes = new Map<string, (server: Server) => unknown>();
+  const state: { current: Server; problem: string | undefined } = { current: first, problem: undefined };
+  const runAgain = async (): Promise<unknown> => {
+    const next = (state.current = await start(signal));
+    try {
+      await Promise.all(Array.from(changes.values(), (apply) => apply(next)));
+      state.problem = undefined;
+      logger?.info("recovered from the log");
+      return signal.aborted ? undefined : await next.stopped;
+    } finally {
+      await next.close();
+    }
+  };
+  const stopped = first.stopped.then(async (firstError) => {
+    let error = firstError;
+    while (isOutOfSpace(error)) {
+      if (state.problem === undefined) logger?.warn(fullDisk);
+      state.problem = fullDisk;
+      error = (await backoff.wait()) ? await runAgain().catch((thrown: unknown) => thrown) : undefined;
+    }
+    if (state.problem !== undefined && error instanceof Error) logger?.error(error.message);
+    state.problem = undefined;
+    return error;
+  });
+  const close = async (): Promise<void> => {
+    closing.abort();
+    await state.current.close();
+    await stopped;
+  };
+  const change: SurvivingServer<Server>["change"] = (name, apply) => {
+    const result = apply(state.current);
+    // The caller gets the rejection.
+    Promise.resolve(result).then(() => changes.set(name, apply), () => undefined);
+    return result;
+  };
+  return Object.assign(state, { stopped, close, change });
+}
