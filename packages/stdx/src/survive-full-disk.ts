@@ -29,7 +29,10 @@ const fullDisk = "the disk is full; this server recovers from its log when there
  * Starts a server again whenever a full disk has stopped it. After a failed sync the system may have dropped the written pages, and a
  * second sync would still succeed. So only a recovery can tell what is stored.
  */
-export function surviveFullDisk<Server extends Run>(first: Server, { start, logger }: Restarts<Server>): SurvivingServer<Server> {
+export function surviveFullDisk<Server extends Run>(
+  first: Server,
+  { start, logger }: Restarts<Server>,
+): SurvivingServer<Server> {
   const closing = new AbortController();
   const { signal } = closing;
   const backoff = createBackoff({ firstDelayMs: 100, delayMsMax: 2000 }, { signal });
@@ -65,7 +68,10 @@ export function surviveFullDisk<Server extends Run>(first: Server, { start, logg
   const change: SurvivingServer<Server>["change"] = (name, apply) => {
     const result = apply(state.current);
     // The caller gets the rejection.
-    Promise.resolve(result).then(() => changes.set(name, apply), () => undefined);
+    Promise.resolve(result).then(
+      () => changes.set(name, apply),
+      () => undefined,
+    );
     return result;
   };
   return Object.assign(state, { stopped, close, change });

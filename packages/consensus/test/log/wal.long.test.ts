@@ -208,7 +208,10 @@ describe("a file renamed by a process that was killed before it synced the direc
       await wal.persist([append(entry(1, 1), entry(1, 2))]);
       isLast = true;
       for (let runs = 0; runs < 2; runs += 1) {
-        void open(disk).catch(() => undefined);
+        const filling = append(entry(1, 3 + runs, segmentBytes));
+        void open(disk)
+          .then((next) => next.persist([filling]))
+          .catch(() => undefined);
         for (let turns = 0; turns < 20; turns += 1) await new Promise((resolve) => setImmediate(resolve));
         expect(last).toBe("syncDirectory");
         disk.abandon();
@@ -217,7 +220,7 @@ describe("a file renamed by a process that was killed before it synced the direc
       disk.restart(seed);
       const { recovered, report } = await open(disk);
       expect(report.damage, `seed ${seed}`).toBeUndefined();
-      expect(recovered.log.entries.map(({ zxid }) => zxid)).toEqual([zxidOf(1, 1), zxidOf(1, 2)]);
+      expect(recovered.log.entries.slice(0, 3).map(({ sequence }) => sequence)).toEqual([1, 2, 3]);
     }
   });
 });
@@ -227,7 +230,7 @@ describe("a crash at any disk operation", () => {
     let crashes = 0;
     let torn = 0;
     for (let seed = 1; seed <= seedCount; seed += 1) {
-      const chance = createPrng(seed);
+      const chance = createPrng(seed + 100);
       const disk = createSimDisk();
       const writes = script(seed);
       let durable = 0;

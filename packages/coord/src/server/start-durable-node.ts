@@ -47,7 +47,8 @@ export async function startDurableNode(options: ResolvedOptions, join: Join): Pr
     dial: () => runs.current.dial(),
     explainWait: () => runs.problem ?? runs.current.explainWait(),
     readMetrics: () => runs.current.readMetrics(),
-    checkHealth: () => (runs.problem === undefined ? runs.current.checkHealth() : { isHealthy: false, problem: runs.problem }),
+    checkHealth: () =>
+      runs.problem === undefined ? runs.current.checkHealth() : { isHealthy: false, problem: runs.problem },
     close: runs.close,
     [Symbol.asyncDispose]: runs.close,
   };

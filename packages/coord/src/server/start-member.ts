@@ -138,34 +138,34 @@ export async function startMember(options: MemberOptions): Promise<CoordServer> 
   const config: EnsembleConfig = new Map([...servers].map(([member, server]) => [member, specOf(member, server)]));
   const directory = await locateData(options.dataDir);
   const member = await startDurableNode({ ...resolved, dataDir: directory }, async (start) => {
-  const roster = createServerRoster(config, addressFormat, resolved.logger);
-  const wait = new WaitReport(roster);
-  const transport = await createTcpTransport({
-    id,
-    listen: { host: options.listenHost ?? own.host, port: own.port },
-    ...roster.transportOptions,
-    isNetworkTrusted,
-    silenceMs: Math.max(resolved.silenceMs, linkSilenceMsMin),
-    ...{ secret, acceptedSecret, tls: linkTls },
-    onProblem: (problem) => {
-      wait.failed(problem);
-      onLinkProblem?.(problem);
-    },
-  }).catch((thrown: unknown) => {
-    throw listenErrorOf(thrown);
-  });
-  try {
-    const membership: Membership = {
-      ...{ id, transport, bootstrap, roster, members: membersOf(config), servers: config },
-      storage: createFileDisk(directory),
-      waitsFor: (replica) => wait.explain(replica),
-      ...(linkTls && { reloadLinkTls: (tls) => transport.reloadTls({ ...linkTls, ...tls }) }),
-    };
-    return await start(membership);
-  } catch (thrown) {
-    await transport.close();
-    throw thrown;
-  }
+    const roster = createServerRoster(config, addressFormat, resolved.logger);
+    const wait = new WaitReport(roster);
+    const transport = await createTcpTransport({
+      id,
+      listen: { host: options.listenHost ?? own.host, port: own.port },
+      ...roster.transportOptions,
+      isNetworkTrusted,
+      silenceMs: Math.max(resolved.silenceMs, linkSilenceMsMin),
+      ...{ secret, acceptedSecret, tls: linkTls },
+      onProblem: (problem) => {
+        wait.failed(problem);
+        onLinkProblem?.(problem);
+      },
+    }).catch((thrown: unknown) => {
+      throw listenErrorOf(thrown);
+    });
+    try {
+      const membership: Membership = {
+        ...{ id, transport, bootstrap, roster, members: membersOf(config), servers: config },
+        storage: createFileDisk(directory),
+        waitsFor: (replica) => wait.explain(replica),
+        ...(linkTls && { reloadLinkTls: (tls) => transport.reloadTls({ ...linkTls, ...tls }) }),
+      };
+      return await start(membership);
+    } catch (thrown) {
+      await transport.close();
+      throw thrown;
+    }
   });
   closeOnAbort(member, signal);
   return member;

@@ -70,7 +70,11 @@ export interface CoordServer extends AsyncDisposable, Dialable {
 }
 
 /** Starts a standalone server in memory, or a server with a replicated log if there is a `membership`. */
-export async function startNode(options: ResolvedOptions, membership: Membership | undefined, events: EventEmitter<CoordServerEvents> = createServerEvents(options.logger)): Promise<CoordServer> {
+export async function startNode(
+  options: ResolvedOptions,
+  membership: Membership | undefined,
+  events: EventEmitter<CoordServerEvents> = createServerEvents(options.logger),
+): Promise<CoordServer> {
   const startedMs = processClock.monotonicMs();
   const logger = options.logger === undefined ? undefined : guardLogger(options.logger);
   const opened: { ports?: ServerPorts } = {};

@@ -36,7 +36,9 @@ export async function startCheckedServer(options: ServerOptions): Promise<CoordS
   }
   if (dataDir === undefined) return serveAlone(await startNode(resolved, undefined), signal);
   const directory = await locateData(dataDir);
-  const server = await startDurableNode({ ...resolved, dataDir: directory }, (start) => start(standaloneMembership(directory)));
+  const server = await startDurableNode({ ...resolved, dataDir: directory }, (start) =>
+    start(standaloneMembership(directory)),
+  );
   return serveAlone(server, signal);
 }
 

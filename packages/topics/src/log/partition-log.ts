@@ -444,7 +444,9 @@ export class PartitionLog {
       // The next start must not take pages for stored that only the cache has. An ensemble repeats what a member removes.
       const { name, isReplica, warn } = this.#options;
       const end = isReplica === true ? this.#active.promisedBytes : this.#active.byteCount;
-      await rewriteUnsynced(this.#active, end, name).catch((thrown: unknown) => warn(`failed to close ${name}: ${String(thrown)}`));
+      await rewriteUnsynced(this.#active, end, name).catch((thrown: unknown) =>
+        warn(`failed to close ${name}: ${String(thrown)}`),
+      );
     }
     this.#failure ??= new TopicsError("closed", `${this.#options.name} is closed`);
     await this.#segments.close();

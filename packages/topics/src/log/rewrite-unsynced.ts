@@ -12,6 +12,9 @@ export async function rewriteUnsynced(segment: Segment, end: number, name: strin
     let intact = start;
     for await (const { batch } of readBatches((at, length) => segment.read(at, length), start)) intact += batch.length;
     if (intact >= end) return;
-    throw new TopicsError("storage-damaged", `${name}: the system has dropped records that it could not sync; ${repairRemedy}`);
+    throw new TopicsError(
+      "storage-damaged",
+      `${name}: the system has dropped records that it could not sync; ${repairRemedy}`,
+    );
   });
 }

@@ -129,7 +129,9 @@ export class DiskFile implements LogFile {
   }
 
   sync(): Promise<void> {
-    return this.#space.watchSync(withHandle(this.#files, this.#file, ({ fd }) => inThreadPool<void>((done) => fdatasync(fd, done))));
+    return this.#space.watchSync(
+      withHandle(this.#files, this.#file, ({ fd }) => inThreadPool<void>((done) => fdatasync(fd, done))),
+    );
   }
 
   async close(): Promise<void> {

@@ -39,14 +39,16 @@ export async function openMemberHandle(options: KafkaMemberOptions, own: KafkaMe
     get leaderId() {
       return runs.problem === undefined ? runs.current.leaderId() : undefined;
     },
-    reloadTls: (tls: ServerTls | TransportTls, port?: "links") => runs.change(port ?? "clients", (run) => run.reloadTls(tls, port)),
+    reloadTls: (tls: ServerTls | TransportTls, port?: "links") =>
+      runs.change(port ?? "clients", (run) => run.reloadTls(tls, port)),
     async reloadUsers(users) {
       await runs.change("users", (run) => run.reloadUsers(users));
       // A removed user must not get in during the next start.
       again.sasl = { ...options.sasl, users };
     },
     readMetrics: () => runs.current.readMetrics(),
-    checkHealth: () => (runs.problem === undefined ? runs.current.checkHealth() : { isHealthy: false, problem: runs.problem }),
+    checkHealth: () =>
+      runs.problem === undefined ? runs.current.checkHealth() : { isHealthy: false, problem: runs.problem },
     [Symbol.asyncDispose]: close,
   };
 }

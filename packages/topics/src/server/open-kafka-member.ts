@@ -53,7 +53,11 @@ interface MemberRun extends Monitoring, Pick<KafkaMember, "address" | "reloadUse
 }
 
 /** Opens a server of an ensemble whose options are checked. `own`: its addresses. The signal ends its waits for space. */
-export async function openKafkaMember(options: KafkaMemberOptions, own: KafkaMemberServer, signal?: AbortSignal): Promise<MemberRun> {
+export async function openKafkaMember(
+  options: KafkaMemberOptions,
+  own: KafkaMemberServer,
+  signal?: AbortSignal,
+): Promise<MemberRun> {
   const { id, servers, directory, bootstrap, cleanEveryMs = 30_000 } = options;
   const logger = resolveLogger(options);
   const security = await loadSecurity(options);
@@ -64,7 +68,12 @@ export async function openKafkaMember(options: KafkaMemberOptions, own: KafkaMem
     );
   const host = options.listenHost ?? own.host;
   const roster = createServerRoster(servers, addressFormat, logger);
-  const store = await openFileStore(directory, { isMember: true, logger, signal, reserveBytes: options.diskReserveBytes });
+  const store = await openFileStore(directory, {
+    isMember: true,
+    logger,
+    signal,
+    reserveBytes: options.diskReserveBytes,
+  });
   const { space } = store;
   let member: TopicsMember | undefined;
   let node: ServedNode | undefined;

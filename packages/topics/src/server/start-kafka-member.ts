@@ -68,7 +68,7 @@ export interface KafkaMember extends Monitoring, AsyncDisposable {
   readonly topics: PortableTopics;
   /** The server that leads all partitions; undefined: there is none at present, or it is not ready. */
   readonly leaderId: number | undefined;
-  /** Resolves when the server has stopped: with the error that stopped it, or with undefined after `close`. */
+  /** Resolves when the server has stopped: with the error that stopped it, or with undefined after `close`. A full disk only pauses it. */
   readonly stopped: Promise<TopicsError | undefined>;
   /** Uses new certificates for new connections of clients. Throws `invalid-options` and keeps the old ones if they are not usable. */
   reloadTls(tls: ServerTls): void;
