@@ -5,7 +5,7 @@ import { childPath, nameOf } from "../core/zookeeper-path.ts";
 import { type Contender, listContenders } from "./contenders.ts";
 import { createLease, type Lease } from "./lease.ts";
 import { hasCode, type NodeNames, throwIfAborted, withLimits } from "./recipe-options.ts";
-import { createMarkedWithParents, deleteOwnNode, retry, Waiter } from "./steps.ts";
+import { childrenOf, createMarkedWithParents, deleteOwnNode, retry, Waiter } from "./steps.ts";
 
 /** The rules of one kind of lock or election. */
 export interface Contention {
@@ -36,8 +36,9 @@ export function contend(contention: Contention, options: CallOptions = {}): Prom
   return withLimits(options, { what: `${what} ${parent}`, session }, async (signal) => {
     const own = await joinLine(contention, signal);
     try {
-      for (;;) {
-        const before = await findBlocker(contention, own.path);
+      for (let line: readonly Contender[] | undefined; ;) {
+        line = await listBefore(contention, own.path, line);
+        const before = contention.blockedBy(line);
         throwIfAborted(signal, what);
         if (before === undefined) return createLease(session, own);
         await waitUntilDeleted(contention, before, signal);
@@ -56,7 +57,7 @@ export function tryContend(contention: Contention, options: CallOptions = {}): P
   return withLimits(options, { what: `${what} ${parent}`, session }, async (signal) => {
     const own = await joinLine(contention, signal);
     try {
-      const before = await findBlocker(contention, own.path);
+      const before = contention.blockedBy(await listBefore(contention, own.path));
       throwIfAborted(signal, what);
       if (before === undefined) return createLease(session, own);
     } catch (thrown) {
@@ -93,19 +94,26 @@ async function joinLine(contention: Contention, signal: AbortSignal): Promise<{ 
   return { path, czxid: stat.czxid };
 }
 
-async function findBlocker(
-  { session, parent, what, blockedBy }: Contention,
+/** Returns the contenders before the own one. `earlier`: the last result. New contenders come later, so their names need no parsing. */
+async function listBefore(
+  { session, parent, what }: Contention,
   path: string,
-): Promise<Contender | undefined> {
+  earlier?: readonly Contender[],
+): Promise<readonly Contender[]> {
+  const ownName = nameOf(path);
+  if (earlier !== undefined) {
+    const names = new Set(await childrenOf(session, parent));
+    if (names.has(ownName)) return earlier.filter(({ name }) => names.has(name));
+  }
   const line = await listContenders(session, parent);
-  const position = line.findIndex(({ name }) => name === nameOf(path));
+  const position = line.findIndex(({ name }) => name === ownName);
   if (position < 0) {
     throw new CoordError("lease-lost", `${what} ${parent}: the node ${nameOf(path)} was deleted`, {
       path,
       operation: what,
     });
   }
-  return blockedBy(line.slice(0, position));
+  return line.slice(0, position);
 }
 
 async function waitUntilDeleted(
