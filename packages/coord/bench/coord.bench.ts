@@ -5,7 +5,12 @@ import { casesBesideEtcd, handovers } from "./beside-etcd.ts";
 import { startEtcd } from "./etcd.ts";
 import { leaderKills } from "./leader-kills.ts";
 import { Load } from "./load.ts";
-import { apache as apacheCommand, ours as ourCommand, startServers, type ServersUnderLoad } from "./server-under-load.ts";
+import {
+  apache as apacheCommand,
+  ours as ourCommand,
+  startServers,
+  type ServersUnderLoad,
+} from "./server-under-load.ts";
 import { compareDigests } from "./tree-digest.ts";
 
 /** Connections, requests in flight on each, and operations per round. An ensemble gets a third of the sets. */
@@ -130,7 +135,10 @@ export const benchmark: Benchmark = {
       const started: (readonly [number, Both])[] = [];
       const processIds: number[] = [];
       for (const servers of [1, 3]) {
-        const both = { ours: await startServers(ourCommand, servers), apache: await startServers(apacheCommand(), servers) };
+        const both = {
+          ours: await startServers(ourCommand, servers),
+          apache: await startServers(apacheCommand(), servers),
+        };
         closers.push(
           () => both.ours.close(),
           () => both.apache.close(),
@@ -145,7 +153,11 @@ export const benchmark: Benchmark = {
         processIds.push(...[both.ours, both.apache, etcd].flatMap((one) => one.processes.map(({ id }) => id)));
       }
       // These ensembles have no other clients, which would all connect again after each kill.
-      const killed = [await startServers(ourCommand, 3), await startServers(apacheCommand(), 3), await startEtcd(3)] as const;
+      const killed = [
+        await startServers(ourCommand, 3),
+        await startServers(apacheCommand(), 3),
+        await startEtcd(3),
+      ] as const;
       closers.push(...killed.map((one) => () => one.close()));
       cases.push(...leaderKills(...killed));
       const notes = async (): Promise<string[]> => {

@@ -9,7 +9,7 @@ import { apache, ours } from "./server-under-load.ts";
 
 const count = Number(process.env["ZNODES"] ?? 1_000_000);
 /** The smallest heap with which ZooKeeper keeps its speed for a million nodes. */
-const heapMiB = Number(process.env["ZOOKEEPER_HEAP_MIB"] ?? 600);
+const heapMiB = Number(process.env["ZOOKEEPER_HEAP_MIB"] ?? 500);
 
 function timed(own: () => Promise<number>, other: () => Promise<number>): Omit<BenchmarkCase, "name" | "reference"> {
   let lastMs = 0;
@@ -24,7 +24,10 @@ function filling(own: LargeStore, peer: LargeStore, reference: string): Benchmar
   const [ownMiB, peerMiB] = [own, peer].map(({ filledBytes }) => Math.round(filledBytes / 2 ** 20));
   return {
     ...{ name: `create ${count.toLocaleString("en-US")} nodes`, reference },
-    ...timed(async () => own.fillMs, async () => peer.fillMs),
+    ...timed(
+      async () => own.fillMs,
+      async () => peer.fillMs,
+    ),
     figures: () => ({ "memory ratio": own.filledBytes / peer.filledBytes }),
     note: () => `measured only once; then Tutti has ${ownMiB} MiB resident, and ${reference} ${peerMiB} MiB`,
   };
@@ -39,12 +42,23 @@ export const benchmark: Benchmark = {
     const etcd = await openLargeEtcd(join(directory, "etcd"), count);
     const peers = Object.entries({ "Apache ZooKeeper": zooKeeper, "etcd 3.4": etcd });
     const besideBoth = (name: string, work: "restart" | "catchUp", targetRatioMax: number): BenchmarkCase[] =>
-      peers.map(([reference, peer]) => ({ name, reference, targetRatioMax, ...timed(() => own[work](), () => peer[work]()) }));
+      peers.map(([reference, peer]) => ({
+        name,
+        reference,
+        targetRatioMax,
+        ...timed(
+          () => own[work](),
+          () => peer[work](),
+        ),
+      }));
     const cases = [
       ...peers.map(([reference, peer]) => filling(own, peer, reference)),
       {
         ...{ name: "p99 of writes during a snapshot", reference: "Apache ZooKeeper", targetRatioMax: 1 },
-        ...timed(() => own.writeDuringSnapshot(), () => zooKeeper.writeDuringSnapshot()),
+        ...timed(
+          () => own.writeDuringSnapshot(),
+          () => zooKeeper.writeDuringSnapshot(),
+        ),
       },
       ...besideBoth("restart after a kill", "restart", 0.5),
       ...besideBoth("an empty member catches up", "catchUp", 1),

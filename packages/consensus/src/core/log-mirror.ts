@@ -72,7 +72,7 @@ export class LogMirror {
     this.#configurations = this.#configurationsOf(recovered.snapshot, recovered.entries);
     let previous = this.#base;
     for (const entry of recovered.entries) {
-      assert(isSuccessor(previous, entry.zxid), `${formatZxid(entry.zxid)} follows ${formatZxid(previous)} in a log`);
+      assertFollows(previous, entry.zxid);
       previous = entry.zxid;
     }
     assert(this.#base <= this.#snapshot.position, "a log reaches back to its snapshot");
@@ -129,7 +129,7 @@ export class LogMirror {
   }
 
   append(entry: Entry): Token {
-    assert(isSuccessor(this.end, entry.zxid), `${formatZxid(entry.zxid)} follows ${formatZxid(this.end)} in a log`);
+    assertFollows(this.end, entry.zxid);
     this.#entries.push(entry);
     this.#noteConfiguration(entry);
     const token = this.#out.write({ kind: "append", entries: [entry] });
@@ -246,6 +246,11 @@ export class LogMirror {
   #indexAfter(zxid: Zxid): number {
     return bisect(this.#entries.length, (index) => this.#entries.zxidAt(index) <= zxid);
   }
+}
+
+/** Formats its message only for a failure, because it runs for each entry. */
+function assertFollows(previous: Zxid, next: Zxid): void {
+  if (!isSuccessor(previous, next)) assert(false, `${formatZxid(next)} follows ${formatZxid(previous)} in a log`);
 }
 
 /**

@@ -4,7 +4,7 @@ import { type Members, membersOf } from "../core/configuration.ts";
 import { ConsensusError } from "../consensus-error.ts";
 import { resetMarkOn } from "../log/reset-mark.ts";
 import { checkCluster } from "../log/cluster-name.ts";
-import { openWal, type WalOptions } from "../log/wal.ts";
+import { openWal, type Wal, type WalOptions } from "../log/wal.ts";
 import type { Clock } from "../ports/clock.ts";
 import type { Logger } from "../ports/logger.ts";
 import { type MemberList, parseMembers, problemsOfMembers } from "./change-members.ts";
@@ -19,7 +19,7 @@ import type { Replica } from "./replica.ts";
 import { tickMsDefault } from "./ticks-of.ts";
 import { ReplicaDriver, type DriverSettings } from "./replica-driver.ts";
 import { formatToken } from "../history/history.ts";
-import { readDurableEnd, readIdentity } from "../history/identity-file.ts";
+import { type Identity, readDurableEnd, readIdentity } from "../history/identity-file.ts";
 import { IdentityStore } from "../history/identity-store.ts";
 
 const optionNames: OptionNames<ReplicaOptions> = {
@@ -34,6 +34,7 @@ const optionNames: OptionNames<ReplicaOptions> = {
   snapshotEntries: true,
   logger: true,
   snapshotBytes: true,
+  snapshotBytesMin: true,
   requestBytesMax: true,
   segmentBytes: true,
   slowDiskMs: true,
@@ -74,6 +75,11 @@ export interface ReplicaOptions<M extends AsyncMachine = Machine> {
    * or the size of the last snapshot if that is larger and not streamed. A replica keeps the entries since its last snapshot in memory.
    */
   readonly snapshotBytes?: number;
+  /**
+   * Returns a limit that replaces `snapshotBytes` while it is larger, for a streamed state that grows.
+   * @internal
+   */
+  readonly snapshotBytesMin?: () => number;
   /** Largest request. Default 1 MiB, like ZooKeeper's `jute.maxbuffer`. */
   readonly requestBytesMax?: number;
   /** Size of a log segment. The space is allocated in advance. Default 4 MiB. ZooKeeper's `preAllocSize` is 64 MiB. */
@@ -166,7 +172,10 @@ async function openOn(
   const segment = segmentBytes === undefined ? {} : { segmentBytes };
   const durableEnd = await readDurableEnd(disk);
   // `close` lives as long as the replica. It must not refer to the recovered state, which holds all bytes of the log.
-  const { recovered, ...wal } = await openWal({ disk, node, bootstrap, check, isStreamed, durableEnd, ...segment });
+  const { recovered, stored, ...wal } = await openLog(
+    { disk, node, bootstrap, check, isStreamed, durableEnd, ...segment },
+    protocol,
+  );
   const close = async (): Promise<void> => {
     try {
       await wal.close();
@@ -184,9 +193,34 @@ async function openOn(
       addressesOfMachine: options.addresses?.ofMachine,
     });
     await runner.start(recovered.log, { isDamaged: wal.report.damage !== undefined, mark: resetMarkOn(disk) });
-    const identity = new IdentityStore(disk, await readIdentity(disk, recovered), runner.history, wal.durableEnd);
+    const identity = new IdentityStore(disk, stored, runner.history, wal.durableEnd);
     await completeIdentity(identity, options, settings);
     return new ReplicaDriver(options, settings, { wal: { ...wal, recovered, close }, runner, activity, identity });
+  } catch (thrown) {
+    await wal.close();
+    throw thrown;
+  }
+}
+
+/**
+ * Opens the log, and reads the identity. The disk has all entries since the older snapshot. Those that nobody needs are dropped here,
+ * because they would take memory and the time of the garbage collector while the machine loads its snapshot.
+ */
+async function openLog(
+  options: WalOptions,
+  { retainedEntriesMax = Infinity }: Protocol,
+): Promise<Wal & { readonly stored: Identity }> {
+  const { recovered, ...wal } = await openWal(options);
+  try {
+    const { snapshot, entries, base } = recovered.log;
+    const coveredCount = entries.findLastIndex(({ zxid }) => zxid <= snapshot.position) + 1;
+    const droppedCount = Math.max(0, coveredCount - retainedEntriesMax);
+    const log = {
+      ...recovered.log,
+      base: entries[droppedCount - 1]?.zxid ?? base,
+      entries: entries.slice(droppedCount),
+    };
+    return { ...wal, recovered: { ...recovered, log }, stored: await readIdentity(options.disk, recovered) };
   } catch (thrown) {
     await wal.close();
     throw thrown;
@@ -252,6 +286,7 @@ function parseOptions(options: ReplicaOptions<AsyncMachine>): DriverSettings {
     tickMs,
     snapshotEntries,
     snapshotBytes,
+    snapshotBytesMin: options.snapshotBytesMin,
     requestBytesMax,
     slowDiskMs,
     machineStallMs,

@@ -39,6 +39,11 @@ export interface Protocol {
     /** The largest member number. */
     readonly memberMax: number;
   };
+  /**
+   * Number of recovered entries that the protocol wants although the snapshot covers them. Default: all.
+   * @internal
+   */
+  readonly retainedEntriesMax?: number;
   /** Creates the protocol's state for one replica. `openReplica` calls it. */
   create(context: ProtocolContext): ReplicaCore<ReplicaMessage>;
 }
@@ -57,6 +62,7 @@ export function zab(options: Partial<ZabOptions> = {}): Protocol {
   const settings = parseSettings(options);
   return {
     name: "zab",
+    retainedEntriesMax: settings.retainedEntriesMax,
     capabilities: { primaryOrder: true, memberMax: Number.MAX_SAFE_INTEGER },
     create: (context) => {
       refuseSlots(context, "zab");
@@ -83,6 +89,7 @@ export function paxos(options: Partial<ZabOptions> = {}): Protocol {
   const settings = parseSettings(options);
   return {
     name: "paxos",
+    retainedEntriesMax: settings.retainedEntriesMax,
     capabilities: { primaryOrder: true, memberMax: ballotMemberMax },
     create: (context) => {
       refuseSlots(context, "paxos");

@@ -3,6 +3,7 @@ import type { Entry, Snapshot } from "../core/entry.ts";
 export interface SnapshotLimits {
   readonly snapshotEntries: number;
   readonly snapshotBytes: number;
+  readonly snapshotBytesMin?: (() => number) | undefined;
 }
 
 /** Decides when the next snapshot is due, based on the entries applied since the last one. */
@@ -20,7 +21,7 @@ export class SnapshotSchedule {
   get isDue(): boolean {
     // Wait at least as many bytes as the last snapshot had. Otherwise large states would be written more often than the
     // entries.
-    const bytesMax = Math.max(this.#limits.snapshotBytes, this.#snapshotBytes);
+    const bytesMax = Math.max(this.#limits.snapshotBytes, this.#snapshotBytes, this.#limits.snapshotBytesMin?.() ?? 0);
     return this.#entries >= this.#limits.snapshotEntries || this.#bytes >= bytesMax;
   }
 

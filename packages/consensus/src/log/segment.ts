@@ -154,7 +154,8 @@ export function readSegment(bytes: Uint8Array, knownBytes: number | undefined): 
   let lastBytes = offset;
   let sequence = 0;
   let previousCrc = salt;
-  const nextAfter = (strayBytes: number): BatchLink | undefined => strayBytes === 0 ? { salt, sequence: sequence + 1, previousCrc } : undefined;
+  const nextAfter = (strayBytes: number): BatchLink | undefined =>
+    strayBytes === 0 ? { salt, sequence: sequence + 1, previousCrc } : undefined;
   while (offset < limit) {
     const batch = decodeBatch(bytes, offset, salt);
     const inChain = batch !== undefined && batch.sequence === sequence + 1 && batch.previousCrc === previousCrc;
@@ -176,7 +177,14 @@ export function readSegment(bytes: Uint8Array, knownBytes: number | undefined): 
   }
   const damaged = hasLaterBatch(bytes, offset, salt);
   const strayBytes = countTorn(bytes, offset);
-  return { records, lastBytes, endBytes: offset, tornBytes: damaged ? 0 : strayBytes, damaged, next: nextAfter(strayBytes) };
+  return {
+    records,
+    lastBytes,
+    endBytes: offset,
+    tornBytes: damaged ? 0 : strayBytes,
+    damaged,
+    next: nextAfter(strayBytes),
+  };
 }
 
 function hasLaterBatch(bytes: Uint8Array, start: number, salt: number): boolean {

@@ -9,12 +9,15 @@ export interface SnapshotReader {
   readonly head: SnapshotHead;
   /** Yields the chunks. Throws `storage-damaged` instead of the last chunk if the checksum is wrong. */
   chunks(): AsyncGenerator<Uint8Array>;
+  /** Throws `storage-damaged` if the checksum is wrong. */
+  verify(): Promise<void>;
   close(): Promise<void>;
 }
 
 /** More than the head of any ensemble needs. */
 const headBytesMax = 64 * 1024;
 const wordBytes = 4;
+const blockBytes = 1024 * 1024;
 
 /** Opens a snapshot to read it chunk by chunk; undefined if it does not exist. Throws `storage-damaged`. */
 export async function openSnapshot(disk: Disk, position: Zxid): Promise<SnapshotReader | undefined> {
@@ -26,7 +29,12 @@ export async function openSnapshot(disk: Disk, position: Zxid): Promise<Snapshot
     const start = await file.read(0, Math.min(file.bytes, headBytesMax));
     const found = decodeSnapshotHead(start);
     if (found?.head.position === position) {
-      return { head: found.head, chunks: () => chunksOf(file, start.subarray(0, found.headBytes), name), close };
+      return {
+        head: found.head,
+        chunks: () => chunksOf(readingAhead(file), start.subarray(0, found.headBytes), name),
+        verify: () => verifyFile(file, name),
+        close,
+      };
     }
     // Version 1 was written from memory, so it fits there.
     const isVersion1 = start.length >= 2 * wordBytes && wordAt(start, wordBytes) === 1;
@@ -35,7 +43,7 @@ export async function openSnapshot(disk: Disk, position: Zxid): Promise<Snapshot
     const chunks = async function* (): AsyncGenerator<Uint8Array> {
       yield* whole.chunks;
     };
-    return { head: { position }, chunks, close };
+    return { head: { position }, chunks, verify: async () => undefined, close };
   } catch (thrown) {
     await close();
     throw thrown;
@@ -47,8 +55,7 @@ export async function verifySnapshot(disk: Disk, position: Zxid): Promise<Snapsh
   let reader: SnapshotReader | undefined;
   try {
     reader = await openSnapshot(disk, position);
-    const chunks = reader?.chunks();
-    while (chunks !== undefined && (await chunks.next()).done !== true);
+    await reader?.verify();
     return reader?.head;
   } catch (thrown) {
     if (thrown instanceof ConsensusError && thrown.code === "storage-damaged") return undefined;
@@ -56,6 +63,14 @@ export async function verifySnapshot(disk: Disk, position: Zxid): Promise<Snapsh
   } finally {
     await reader?.close();
   }
+}
+
+async function verifyFile(file: DiskReader, name: string): Promise<void> {
+  const end = file.bytes - 2 * wordBytes;
+  let crc = 0;
+  for (let at = 0; at < end; at += blockBytes) crc = crc32(await file.read(at, Math.min(blockBytes, end - at)), crc);
+  const words = await file.read(end, 2 * wordBytes);
+  if (wordAt(words, 0) !== endMark || wordAt(words, wordBytes) !== crc) throw damaged(name);
 }
 
 async function readWhole(disk: Disk, name: string): Promise<DiskReader | undefined> {
@@ -66,7 +81,23 @@ async function readWhole(disk: Disk, name: string): Promise<DiskReader | undefin
   return { bytes: whole.length, read, close: async () => undefined };
 }
 
-async function* chunksOf(file: DiskReader, head: Uint8Array, name: string): AsyncGenerator<Uint8Array> {
+/** Returns a reader that serves small reads from a larger one, because each read waits for a thread. Offsets must not decrease. */
+function readingAhead(file: DiskReader): Omit<DiskReader, "close"> {
+  let [start, block]: [number, Uint8Array] = [0, new Uint8Array(0)];
+  let lastLength = 0;
+  const read = async (offset: number, length: number): Promise<Uint8Array> => {
+    if (length !== 2 * wordBytes) lastLength = length;
+    if (offset + length > start + block.length) {
+      if (lastLength > blockBytes / 4) return file.read(offset, length);
+      [start, block] = [offset, await file.read(offset, Math.min(blockBytes, file.bytes - offset))];
+    }
+    // A machine may use the whole buffer of its chunk.
+    return new Uint8Array(block.subarray(offset - start, offset - start + length));
+  };
+  return { bytes: file.bytes, read };
+}
+
+async function* chunksOf(file: Omit<DiskReader, "close">, head: Uint8Array, name: string): AsyncGenerator<Uint8Array> {
   let crc = crc32(head);
   let offset = head.length;
   let previous: Uint8Array | undefined;

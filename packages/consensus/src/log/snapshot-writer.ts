@@ -11,6 +11,8 @@ import {
 
 /** Bytes between two syncs. Keeps each sync short, because the log waits for the disk meanwhile. */
 const syncBytesMax = 8 * 1024 * 1024;
+/** A machine with small chunks wants short pauses. So a sync also follows this many writes, if they have this many bytes. */
+const earlySync = { writeCount: 32, bytes: 512 * 1024 };
 
 /** Largest write. A slow disk then still finishes operations, so that it does not count as stalled. */
 const writeBytesMax = 2 * 1024 * 1024;
@@ -24,6 +26,7 @@ export class SnapshotWriter {
   #offset = 0;
   #crc = 0;
   #unsyncedBytes = 0;
+  #unsyncedCount = 0;
   #isFinished = false;
 
   private constructor(disk: Disk, file: DiskFile, { position, name }: { position: Zxid; name: string }) {
@@ -76,7 +79,9 @@ export class SnapshotWriter {
       await this.#file.write(part, this.#offset);
       this.#offset += part.length;
       this.#unsyncedBytes += part.length;
-      if (this.#unsyncedBytes < syncBytesMax) continue;
+      this.#unsyncedCount += 1;
+      if (this.#unsyncedBytes < (this.#unsyncedCount < earlySync.writeCount ? syncBytesMax : earlySync.bytes)) continue;
+      this.#unsyncedCount = 0;
       this.#unsyncedBytes = 0;
       await this.#file.sync();
     }

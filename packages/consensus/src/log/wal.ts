@@ -167,7 +167,7 @@ class WalWriter {
     await this.#disk.syncDirectory();
     if (tail !== undefined) await this.#rewriteTail(tail);
     if (openEnd !== undefined && this.#restartAt === undefined) await this.#resume(openEnd);
-    else     await this.#roll([], this.#restartAt !== undefined);
+    else await this.#roll([], this.#restartAt !== undefined);
     if (this.#restartAt !== undefined) this.#segments = this.#segments.slice(-1);
     await this.#clean();
   }
@@ -349,15 +349,15 @@ class WalWriter {
   async #fillSpare(capacity: number): Promise<DiskFile> {
     const file = await this.#disk.open(spareName);
     try {
-    for (let at = 0; at < capacity; at += zeros.length) {
-      await file.write(zeros.subarray(0, Math.min(zeros.length, capacity - at)), at);
-    }
-    await file.sync();
-    return file;
+      for (let at = 0; at < capacity; at += zeros.length) {
+        await file.write(zeros.subarray(0, Math.min(zeros.length, capacity - at)), at);
+      }
+      await file.sync();
+      return file;
     } catch (thrown) {
- await file.close();
- throw thrown;
-}
+      await file.close();
+      throw thrown;
+    }
   }
 
   openWriter(head: SnapshotHead): Promise<SnapshotWriter> {

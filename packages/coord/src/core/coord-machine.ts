@@ -5,7 +5,7 @@ import { Outstanding } from "./outstanding.ts";
 import { prepareBody } from "./prepare.ts";
 import type { MembershipMoment, TreeRules } from "./prepare-context.ts";
 import { SessionTable } from "./session-table.ts";
-import { decodeSnapshot, encodeSnapshot } from "./snapshot.ts";
+import { type ChunkBytes, encodeSnapshot, type SnapshotState } from "./snapshot.ts";
 import type { ApplyResult, OpResult, OpTxn, TreeChange, Txn } from "./txn.ts";
 import type { WriteRequest } from "./write-request.ts";
 
@@ -98,15 +98,12 @@ export class CoordMachine {
    * Returns the applied state in chunks of about `chunkBytes`. Changes made while the chunks are read do not show in
    * them.
    */
-  snapshot(chunkBytes?: number): Iterable<Uint8Array> {
+  snapshot(chunkBytes?: ChunkBytes): Iterable<Uint8Array> {
     return encodeSnapshot({ tree: this.#tree, sessions: this.#sessions, lastZxid: this.#lastZxid }, chunkBytes);
   }
 
-  /**
-   * Replaces the whole state by a snapshot. Throws `malformed-record` and changes nothing if the snapshot is damaged.
-   */
-  restore(chunks: Iterable<Uint8Array>): void {
-    const { tree, sessions, lastZxid } = decodeSnapshot(chunks);
+  /** Replaces the whole state by that of a snapshot. */
+  restore({ tree, sessions, lastZxid }: SnapshotState): void {
     this.#tree = tree;
     this.#sessions = sessions;
     this.#outstanding = new Outstanding(tree);

@@ -3,7 +3,7 @@ import { SlotPool, indexInPage, slotsOfPage } from "./slot-pool.ts";
 /** Longer data has an array of its own. */
 const pooledBytesMax = 512;
 /** Slot sizes are multiples of this, so that little of a slot stays empty. */
-const stepBytes = 16;
+const stepBytes = 8;
 const nothing = new Uint8Array(0);
 
 /** Location of a node's data in the pool. */
@@ -17,56 +17,76 @@ export interface DataLocation {
  * Keeps small data of many nodes side by side in large arrays. An array for each node would cost more memory than most
  * data do.
  */
-export class DataPool {
-  /** One pool for each slot size, smallest first. */
-  readonly #small: SlotPool<Uint8Array>[] = [];
-  readonly #large = new SlotPool<Uint8Array[]>(() => []);
+export class DataPool<Bytes extends Uint8Array = Uint8Array> {
+  readonly #allocate: (length: number) => Bytes;
+  /** One pool for each slot size in use, smallest first. */
+  readonly #small: (SlotPool<Bytes> | undefined)[] = [];
+  readonly #large = new SlotPool<(Bytes | undefined)[]>(() => []);
 
-  constructor() {
-    for (let bytes = stepBytes; bytes <= pooledBytesMax; bytes += stepBytes) {
-      this.#small.push(new SlotPool(() => new Uint8Array(bytes * slotsOfPage)));
-    }
+  constructor(allocate: (length: number) => Bytes) {
+    this.#allocate = allocate;
   }
 
-  keep(data: Uint8Array | null): DataLocation {
+  keep(data: Bytes | null): DataLocation {
     if (data === null) return { slot: 0, length: -1 };
     const { length } = data;
     if (length === 0) return { slot: 0, length };
-    const pool = this.#poolOf(length);
-    if (pool === undefined) {
-      const slot = this.#large.take();
-      // A view would keep its whole buffer in memory.
-      this.#large.pageOf(slot)[indexInPage(slot)] = data.buffer.byteLength === length ? data : new Uint8Array(data);
-      return { slot, length };
-    }
-    const slot = pool.take();
-    pool.pageOf(slot).set(data, indexInPage(slot) * slotBytesFor(length));
-    return { slot, length };
+    // A view is copied, because it would keep its whole buffer in memory.
+    if (length > pooledBytesMax && data.buffer.byteLength === length) return this.#adopt(data);
+    const location = this.take(length);
+    this.pageOf(location).set(data, this.offsetOf(location));
+    return location;
+  }
+
+  /** Returns a location for the caller to fill. `length` must be positive. */
+  take(length: number): DataLocation {
+    return length > pooledBytesMax
+      ? this.#adopt(this.#allocate(length))
+      : { slot: this.#poolOf(length).take(), length };
+  }
+
+  /** Returns the array that has the bytes of a location, from `offsetOf` on. */
+  pageOf({ slot, length }: DataLocation): Bytes {
+    return length > pooledBytesMax
+      ? (this.#large.pageOf(slot)[indexInPage(slot)] as Bytes)
+      : this.#poolOf(length).pageOf(slot);
+  }
+
+  offsetOf({ slot, length }: DataLocation): number {
+    return length > pooledBytesMax ? 0 : indexInPage(slot) * slotBytesFor(length);
   }
 
   /** Returns the data at a location. Valid until it is released: then other data may overwrite the bytes. */
-  read({ slot, length }: DataLocation): Uint8Array | null {
-    if (length < 0) return null;
-    if (length === 0) return nothing;
-    const pool = this.#poolOf(length);
-    if (pool === undefined) return this.#large.pageOf(slot)[indexInPage(slot)] ?? null;
-    const offset = indexInPage(slot) * slotBytesFor(length);
-    return pool.pageOf(slot).subarray(offset, offset + length);
+  read(location: DataLocation): Uint8Array | null {
+    const { length } = location;
+    if (length <= 0) return length < 0 ? null : nothing;
+    if (length > pooledBytesMax) return this.pageOf(location);
+    const offset = this.offsetOf(location);
+    return this.pageOf(location).subarray(offset, offset + length);
   }
 
   release({ slot, length }: DataLocation): void {
     if (length <= 0) return;
-    const pool = this.#poolOf(length);
-    if (pool !== undefined) return pool.release(slot);
-    this.#large.pageOf(slot)[indexInPage(slot)] = nothing;
+    if (length <= pooledBytesMax) return this.#poolOf(length).release(slot);
+    this.#large.pageOf(slot)[indexInPage(slot)] = undefined;
     this.#large.release(slot);
   }
 
-  #poolOf(length: number): SlotPool<Uint8Array> | undefined {
-    return this.#small[Math.ceil(length / stepBytes) - 1];
+  #adopt(data: Bytes): DataLocation {
+    const slot = this.#large.take();
+    this.#large.pageOf(slot)[indexInPage(slot)] = data;
+    return { slot, length: data.length };
+  }
+
+  #poolOf(length: number): SlotPool<Bytes> {
+    return (this.#small[slotBytesFor(length) / stepBytes] ??= this.#createPool(slotBytesFor(length)));
+  }
+
+  #createPool(slotBytes: number): SlotPool<Bytes> {
+    return new SlotPool(() => this.#allocate(slotBytes * slotsOfPage));
   }
 }
 
 function slotBytesFor(length: number): number {
-  return Math.ceil(length / stepBytes) * stepBytes;
+  return (length + stepBytes - 1) & -stepBytes;
 }

@@ -5,7 +5,7 @@ import { encodeQuotaTrack, limitsName, parseQuotaTrack, quotaSubjectOf, statsNam
 import { nameOf, normalPath, parentOf, specialPaths } from "./zookeeper-path.ts";
 import type { CreateTxn, SetAclTxn, SetDataTxn, TreeChange } from "./txn.ts";
 import { TreeView } from "./tree-view.ts";
-import { newZnode, statOf, type Znode, type ZnodeState } from "./znode.ts";
+import { newZnode, type PackedZnode, statOf, type Znode, type ZnodeState } from "./znode.ts";
 import { kindOfOwner, persistentKind } from "./znode-kind.ts";
 import { ZnodeTable } from "./znode-table.ts";
 
@@ -122,9 +122,10 @@ export class DataTree {
 
   *#entriesOf(view: TreeView): Generator<readonly [path: string, node: ZnodeState], void> {
     try {
+      assert(this.#view === view, "a view is not read after the next one began");
       for (const entry of view.entries()) {
-        assert(this.#view === view, "a view is not read after the next one began");
         yield entry;
+        assert(this.#view === view, "a view is not read after the next one began");
       }
     } finally {
       if (this.#view === view) this.#view = undefined;
@@ -202,11 +203,11 @@ export class DataTree {
   }
 
   /** Restores a saved node. Only for snapshots. Parents must come before children. */
-  restoreNode(path: string, node: ZnodeState): void {
+  restoreNode(path: string, saved: ZnodeState | PackedZnode): void {
     const before = this.#nodes.get(path);
-    this.#bytes += weightOf(path, node.data) - (before === undefined ? 0 : path.length + before.dataBytes);
-    if (before === undefined) this.#nodes.add(path, node, this.#parentOf(path));
-    else before.overwrite(node);
+    this.#bytes += weightOf(path, saved.data) - (before === undefined ? 0 : path.length + before.dataBytes);
+    before?.overwrite(saved);
+    const node = before ?? this.#nodes.add(path, saved, this.#parentOf(path));
     const kind = kindOfOwner(node.owner);
     if (kind.kind === "ephemeral") this.#ephemeralSet(kind.sessionId).add(path);
     if (kind.kind === "container" || kind.kind === "ttl") this.#reapables.add(path);

@@ -22,6 +22,8 @@ export class SlotPool<Page> {
   readonly #free: number[] = [];
   /** Slots from this one on were never used. */
   #end = 0;
+  /** The page that was freed last. Otherwise a node that comes and goes would allocate a page each time. */
+  #spare: Page | undefined;
 
   constructor(createPage: () => Page) {
     this.#createPage = createPage;
@@ -31,7 +33,7 @@ export class SlotPool<Page> {
     const slot = this.#free.pop() ?? this.#end;
     if (slot === this.#end) this.#end += 1;
     const page = slot >>> slotBits;
-    this.#pages[page] ??= this.#createPage();
+    this.#pages[page] ??= this.#newPage();
     this.#takenOfPage[page] = (this.#takenOfPage[page] ?? 0) + 1;
     return slot;
   }
@@ -41,8 +43,16 @@ export class SlotPool<Page> {
     const taken = (this.#takenOfPage[page] ?? 0) - 1;
     assert(taken >= 0, "only a slot that is taken is released");
     this.#takenOfPage[page] = taken;
-    if (taken === 0) this.#pages[page] = undefined;
     this.#free.push(slot);
+    if (taken > 0) return;
+    this.#spare = this.#pages[page];
+    this.#pages[page] = undefined;
+  }
+
+  #newPage(): Page {
+    const page = this.#spare ?? this.#createPage();
+    this.#spare = undefined;
+    return page;
   }
 
   pageOf(slot: number): Page {

@@ -5,7 +5,7 @@ import { JuteWriter } from "../protocol/jute-writer.ts";
 import { DataTree } from "./data-tree.ts";
 import { type Attachment, openedBefore, SessionTable } from "./session-table.ts";
 import { storedAcl } from "./stored-acl.ts";
-import type { ZnodeState } from "./znode.ts";
+import { numbersBytes, type PackedZnode, Znode, type ZnodeState } from "./znode.ts";
 
 /** The content of a snapshot. */
 export interface SnapshotState {
@@ -25,6 +25,9 @@ interface SavedHead {
   readonly sessions: readonly SavedSession[];
 }
 
+/** Size of the chunks of a snapshot. A function is called for each chunk. */
+export type ChunkBytes = number | (() => number);
+
 const chunkBytesDefault = 1 << 20;
 const magic = 0x54_43_53_4e;
 const formatVersion = 1;
@@ -40,10 +43,11 @@ const headCodec: Codec<SavedHead> = record<SavedHead>({
 /**
  * A node record. It follows the node's path. `record` is slower, because all records share its loop.
  */
-const nodeCodec: Omit<Codec<ZnodeState>, "bytesMin"> = {
-  write(writer, node) {
+const nodeCodec = {
+  write(writer: JuteWriter, node: ZnodeState): void {
     writer.buffer(node.data);
     storedAcl.write(writer, node.acl);
+    if (node instanceof Znode) return node.packNumbers(writer.place(numbersBytes));
     writer.long(node.owner);
     writer.long(node.czxid);
     writer.long(node.mzxid);
@@ -54,23 +58,15 @@ const nodeCodec: Omit<Codec<ZnodeState>, "bytesMin"> = {
     writer.int(node.childCreates);
     writer.int(node.aversion);
   },
-  read: (reader) => ({
+  read: (reader: JuteReader): PackedZnode => ({
     data: reader.bufferView(),
     acl: storedAcl.read(reader),
-    owner: reader.long(),
-    czxid: reader.long(),
-    mzxid: reader.long(),
-    pzxid: reader.long(),
-    ctimeMs: reader.long(),
-    mtimeMs: reader.long(),
-    version: reader.int(),
-    childCreates: reader.int(),
-    aversion: reader.int(),
+    numbers: reader.place(numbersBytes),
   }),
 };
 
 /** Encodes the state at this moment in chunks of whole records: the head, then the nodes, parents before children. */
-export function encodeSnapshot(state: SnapshotState, chunkBytes: number = chunkBytesDefault): Iterable<Uint8Array> {
+export function encodeSnapshot(state: SnapshotState, chunkBytes: ChunkBytes = chunkBytesDefault): Iterable<Uint8Array> {
   const writer = new JuteWriter();
   const sessions = [...state.sessions.all].map(([sessionId, session]) => ({ sessionId, ...session }));
   headCodec.write(writer, { magic, version: formatVersion, lastZxid: state.lastZxid, sessions });
@@ -91,28 +87,36 @@ export function* encodeEachRecord({ tree, sessions, lastZxid }: SnapshotState): 
 function* chunksOf(
   head: JuteWriter,
   nodes: Iterable<readonly [path: string, node: ZnodeState]>,
-  chunkBytes: number,
+  chunkBytes: ChunkBytes,
 ): Generator<Uint8Array> {
+  const nextSize = typeof chunkBytes === "number" ? (): number => chunkBytes : chunkBytes;
+  let size = nextSize();
   let writer = head;
   for (const [path, node] of nodes) {
     // Encode the node at once, because it may change after the next `yield`.
     text.write(writer, path);
     nodeCodec.write(writer, node);
-    if (writer.length < chunkBytes) continue;
+    if (writer.length < size) continue;
     yield writer.finish();
+    size = nextSize();
     writer = new JuteWriter();
+    // The last record exceeds the size.
+    writer.expect(size + 1024);
   }
   if (writer.length > 0) yield writer.finish();
 }
 
-/** Decodes a snapshot. Each chunk holds whole records. No chunks at all mean the initial state. */
-export function decodeSnapshot(chunks: Iterable<Uint8Array>): SnapshotState {
-  const tree = new DataTree();
-  const sessions = new SessionTable();
-  let lastZxid: bigint | undefined;
-  for (const chunk of chunks) {
+/** Decodes a snapshot chunk by chunk. Each holds whole records. No chunks at all mean the initial state. */
+export class SnapshotDecoder implements SnapshotState {
+  readonly tree: DataTree = new DataTree();
+  readonly sessions: SessionTable = new SessionTable();
+  lastZxid: bigint = 0n;
+  isEmpty = true;
+
+  add(chunk: Uint8Array): void {
+    const { tree, sessions } = this;
     const reader = new JuteReader(chunk);
-    if (lastZxid === undefined) {
+    if (this.isEmpty) {
       const head = headCodec.read(reader);
       if (head.magic !== magic || head.version !== formatVersion) {
         throw new CoordError(
@@ -120,7 +124,8 @@ export function decodeSnapshot(chunks: Iterable<Uint8Array>): SnapshotState {
           `unsupported snapshot format: unexpected header ${head.magic} ${head.version}`,
         );
       }
-      lastZxid = head.lastZxid;
+      this.isEmpty = false;
+      this.lastZxid = head.lastZxid;
       for (const { sessionId, ...session } of head.sessions) sessions.open(sessionId, session, openedBefore);
     }
     while (reader.remaining > 0) {
@@ -128,5 +133,4 @@ export function decodeSnapshot(chunks: Iterable<Uint8Array>): SnapshotState {
       tree.restoreNode(path, nodeCodec.read(reader));
     }
   }
-  return { tree, sessions, lastZxid: lastZxid ?? 0n };
 }

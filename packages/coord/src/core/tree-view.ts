@@ -6,7 +6,7 @@ import type { ZnodeTable } from "./znode-table.ts";
  * before it changes it, if the view has not read the node yet.
  */
 export class TreeView {
-  readonly #nodes: Pick<ZnodeTable, "entries">;
+  readonly #nodes: ReturnType<ZnodeTable["walk"]>;
   readonly #number: number;
   readonly #lastZxid: bigint;
   /** State of nodes that were changed or deleted before the view read them. */
@@ -16,25 +16,26 @@ export class TreeView {
    * `lastZxid` is the last change that the view shows. `number` must differ from those of all other views of these
    * nodes.
    */
-  constructor(nodes: Pick<ZnodeTable, "entries">, number: number, lastZxid: bigint) {
-    this.#nodes = nodes;
+  constructor(nodes: Pick<ZnodeTable, "walk">, number: number, lastZxid: bigint) {
+    this.#nodes = nodes.walk();
     this.#number = number;
     this.#lastZxid = lastZxid;
   }
 
   /** Call it before a node changes or is deleted. A change of its children alone does not matter. */
   save(path: string, node: Znode): void {
-    if (node.viewNumber === this.#number || node.czxid > this.#lastZxid || this.#saved.has(path)) return;
+    if (node.viewNumber === this.#number || node.czxid > this.#lastZxid) return;
     this.#saved.set(path, node.state());
+    node.viewNumber = this.#number;
   }
 
   /** Parents come before children. Read each node at once, because it may change after the next step. */
   *entries(): Generator<readonly [path: string, node: ZnodeState], void> {
-    // Nodes are in the order of their creation. The loop also meets nodes that are newer than the view, and skips them.
-    for (const [path, node] of this.#nodes.entries()) {
+    // The loop also meets nodes that are newer than the view, and skips them.
+    for (const [path, node] of this.#nodes) {
       if (node.czxid > this.#lastZxid) continue;
-      const saved = this.#saved.get(path);
-      this.#saved.delete(path);
+      const saved = node.viewNumber === this.#number ? this.#saved.get(path) : undefined;
+      if (saved !== undefined) this.#saved.delete(path);
       node.viewNumber = this.#number;
       yield [path, saved ?? node];
     }

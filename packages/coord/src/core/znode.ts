@@ -47,14 +47,22 @@ export function newZnode({ zxid, timeMs, data, acl, kind }: ZnodeBirth): ZnodeSt
   };
 }
 
+/** A node as it is read from a snapshot. Its numbers stay bytes, because a million nodes would make six million bigints. */
+export interface PackedZnode extends Pick<ZnodeState, "data" | "acl"> {
+  readonly numbers: RecordLocation;
+}
+
+/** Size of the fields from `owner` to `aversion`. Snapshots store these bytes, so their order must not change. */
+export const numbersBytes = 60;
+
 /** Byte offsets of the fields in a record. */
 const offsets = {
-  czxid: 0,
-  mzxid: 8,
-  pzxid: 16,
-  ctimeMs: 24,
-  mtimeMs: 32,
-  owner: 40,
+  owner: 0,
+  czxid: 8,
+  mzxid: 16,
+  pzxid: 24,
+  ctimeMs: 32,
+  mtimeMs: 40,
   version: 48,
   childCreates: 52,
   aversion: 56,
@@ -99,16 +107,16 @@ export class Znode implements ZnodeState {
   }
 
   /** Overwrites a record with a new node, which has no children and no siblings yet. */
-  static create(location: RecordLocation, pools: ZnodePools, state: ZnodeState): Znode {
+  static create(location: RecordLocation, pools: ZnodePools, state: ZnodeState | PackedZnode): Znode {
     const { page, offset } = location;
-    for (let at = offset; at < offset + recordBytes; at += 4) page.setInt32(at, 0);
+    for (let at = offset + offsets.childCount; at < offset + recordBytes; at += 4) page.setInt32(at, 0);
     const node = new Znode(location, pools);
     node.#write(state);
     return node;
   }
 
   /** Replaces all properties except children and siblings. */
-  overwrite(state: ZnodeState): void {
+  overwrite(state: ZnodeState | PackedZnode): void {
     const { data, acl } = this.#shared;
     this.#write(state);
     this.#pools.data.release(data);
@@ -122,7 +130,19 @@ export class Znode implements ZnodeState {
     this.#pools.acls.release(acl);
   }
 
-  #write(state: ZnodeState): void {
+  #write(state: ZnodeState | PackedZnode): void {
+    if ("numbers" in state) copyNumbers(state.numbers, { page: this.#record, offset: this.#at });
+    else this.#writeNumbers(state);
+    this.#record.setUint32(this.#at + offsets.acl, this.#pools.acls.keep(state.acl));
+    this.#setDataLocation(this.#pools.data.keep(state.data));
+  }
+
+  /** Copies the numbers into a snapshot. */
+  packNumbers(target: RecordLocation): void {
+    copyNumbers({ page: this.#record, offset: this.#at }, target);
+  }
+
+  #writeNumbers(state: ZnodeState): void {
     const [record, at] = [this.#record, this.#at];
     record.setBigInt64(at + offsets.czxid, state.czxid);
     record.setBigInt64(at + offsets.ctimeMs, state.ctimeMs);
@@ -133,8 +153,6 @@ export class Znode implements ZnodeState {
     this.version = state.version;
     this.childCreates = state.childCreates;
     this.aversion = state.aversion;
-    record.setUint32(at + offsets.acl, this.#pools.acls.keep(state.acl));
-    this.#setDataLocation(this.#pools.data.keep(state.data));
   }
 
   /** Returns a copy, which later changes do not affect. */
@@ -195,7 +213,9 @@ export class Znode implements ZnodeState {
   }
 
   get owner(): bigint {
-    return this.#record.getBigInt64(this.#at + offsets.owner);
+    const at = this.#at + offsets.owner;
+    // Most nodes have no owner, and need no new bigint.
+    return (this.#record.getInt32(at) | this.#record.getInt32(at + 4)) === 0 ? 0n : this.#record.getBigInt64(at);
   }
 
   get czxid(): bigint {
@@ -294,7 +314,7 @@ export class Znode implements ZnodeState {
     this.#record.setInt32(this.#at + offsets.previousSibling, value);
   }
 
-  /** Number of the latest view that has read the node. Views count from 1. */
+  /** Number of the latest view that has read or saved the node. Views count from 1. */
   get viewNumber(): number {
     return this.#record.getInt32(this.#at + offsets.viewNumber);
   }
@@ -302,6 +322,11 @@ export class Znode implements ZnodeState {
   set viewNumber(value: number) {
     this.#record.setInt32(this.#at + offsets.viewNumber, value);
   }
+}
+
+function copyNumbers(from: RecordLocation, to: RecordLocation): void {
+  for (let at = 0; at < numbersBytes; at += 4)
+    to.page.setInt32(to.offset + at, from.page.getInt32(from.offset + at, true), true);
 }
 
 /** Wraps a counter to a signed 32-bit integer, as Java does. */

@@ -13,8 +13,10 @@ export function normalPath(path: string): string {
 
 /** Returns everything before the last slash; "/" for children of the root. The path must contain a slash. */
 export function parentOf(path: string): string {
-  const slash = path.lastIndexOf("/");
-  return slash <= 0 ? "/" : path.slice(0, slash);
+  // `lastIndexOf` leaves compiled code, which takes longer than this loop.
+  let at = path.length - 1;
+  while (at > 0 && path.charCodeAt(at) !== slash) at -= 1;
+  return at <= 0 ? "/" : path.slice(0, at);
 }
 
 /** Returns everything after the last slash. */

@@ -59,9 +59,16 @@ export class JuteReader {
     return new Uint8Array(this.#memory, this.#bytes.byteOffset + start, length);
   }
 
+  /** Skips bytes that the caller reads itself, and returns their place. */
+  place(length: number): { readonly page: DataView; readonly offset: number } {
+    return { page: this.#view, offset: this.#take(length) };
+  }
+
   /** Skips these bytes if they come next. Returns false if they do not. */
   skipIf(expected: Uint8Array): boolean {
-    for (let at = 0; at < expected.length; at += 1) if (this.#bytes[this.#offset + at] !== expected[at]) return false;
+    const bytes = this.#bytes;
+    const start = this.#offset;
+    for (let at = 0; at < expected.length; at += 1) if (bytes[start + at] !== expected[at]) return false;
     this.#offset += expected.length;
     return true;
   }

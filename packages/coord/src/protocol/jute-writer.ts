@@ -82,6 +82,13 @@ export class JuteWriter {
     this.raw(value);
   }
 
+  /** Adds bytes that the caller fills at once, and returns their place. */
+  place(length: number): { readonly page: DataView; readonly offset: number } {
+    this.#reserve(length);
+    this.#end += length;
+    return { page: this.#view, offset: this.#end - length };
+  }
+
   /** Writes bytes that are encoded already. */
   raw(value: Uint8Array): void {
     this.#reserve(value.length);
@@ -139,12 +146,17 @@ export class JuteWriter {
     return taken;
   }
 
-  #reserve(more: number): void {
+  /** Makes space for more bytes at once, so that the buffer need not grow in steps. */
+  expect(more: number): void {
+    this.#reserve(more, 1);
+  }
+
+  #reserve(more: number, growth: number = 2): void {
     const needed = this.#end + more;
     if (needed <= this.#bytes.length) return;
     // Continue in a larger slab. The shared one stays as it was.
     const length = this.length;
-    const grown = createSlab(Math.max(slabBytes, (frameLengthBytes + length + more) * 2));
+    const grown = createSlab(Math.max(slabBytes, (frameLengthBytes + length + more) * growth));
     grown.bytes.set(this.#bytes.subarray(this.#start, this.#end), frameLengthBytes);
     if (this.#slab.bytes.length - this.#slab.offset >= freeBytesMin) idle = this.#slab;
     this.#slab = grown;

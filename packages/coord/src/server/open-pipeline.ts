@@ -1,4 +1,5 @@
 import {
+  type AsyncMachine,
   ConsensusError,
   majority,
   openReplica,
@@ -121,7 +122,7 @@ export interface ReplicatedParts {
   readonly machine: CoordMachine;
   readonly pipeline: Pipeline;
   readonly replication: ReplicatedMachine;
-  readonly replicaOptions: ReplicaOptions;
+  readonly replicaOptions: ReplicaOptions<AsyncMachine>;
 }
 
 /** Creates the parts of a server with a replicated log. The log of a single server is durable, too. */
@@ -138,7 +139,7 @@ export function createReplicatedParts(
   const replication = new ReplicatedMachine(machine, { clock, viewChunkBytes });
   const environment = environmentOf(options, hooks, clock);
   const pipeline = new Pipeline({ ...options, serverId: membership.id }, { machine, replication, environment });
-  const replicaOptions: ReplicaOptions = {
+  const replicaOptions: ReplicaOptions<AsyncMachine> = {
     ...context,
     machine: replication,
     protocol: zab({
@@ -160,6 +161,7 @@ export function createReplicatedParts(
     }),
     snapshotEntries: options.snapshotTxns,
     snapshotBytes: options.snapshotBytes,
+    snapshotBytesMin: () => machine.tree.approximateBytes / 4,
     // The largest client request, and what the server adds to it.
     requestBytesMax: options.frameBytesMax + 64 * 1024,
     clock,

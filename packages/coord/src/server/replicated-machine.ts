@@ -1,15 +1,16 @@
 import { copyBytes } from "@tutti/stdx";
-import type { Machine, NodeId, PrepareContext, PrepareResult, Replica } from "@tutti/consensus";
+import type { AsyncMachine, NodeId, PrepareContext, PrepareResult, Replica } from "@tutti/consensus";
 import type { CoordMachine } from "../core/coord-machine.ts";
 import { Fifo } from "../core/fifo.ts";
 import { membersOf, parseConfig } from "../core/ensemble-config.ts";
+import { SnapshotDecoder } from "../core/snapshot.ts";
 import type { Txn } from "../core/txn.ts";
 import { readTxn, writeTxn } from "../core/txn-codec.ts";
 import type { WriteRequest } from "../core/write-request.ts";
 import { readWriteRequest, writeWriteRequest } from "../core/write-request-codec.ts";
 import type { CommitListener, ProposalToken, Replication } from "../ports/replication.ts";
 import { JuteReader } from "../protocol/jute-reader.ts";
-import { packedChunks, unpackedChunks } from "./packed-chunks.ts";
+import { packedChunks, unpacked } from "./packed-chunks.ts";
 import type { ServerClock } from "./server-clock.ts";
 import { JuteWriter } from "../protocol/jute-writer.ts";
 import { stateDigestOf } from "./state-digest.ts";
@@ -46,25 +47,31 @@ interface LocalRequest {
 
 /** Length of an encoded serial number. Encoded requests are longer, because they begin with a mark. */
 const serialBytes = 8;
+/** A small array stays in the heap unless its buffer is used, which costs an allocation for each request. */
+const serialScratch = new Uint8Array(serialBytes);
+const serialView = new DataView(serialScratch.buffer);
 
 function encodeSerial(serial: number): Uint8Array {
-  const bytes = new Uint8Array(serialBytes);
-  new DataView(bytes.buffer).setFloat64(0, serial);
-  return bytes;
+  serialView.setFloat64(0, serial);
+  return serialScratch.slice();
 }
 
 function decodeSerial(bytes: Uint8Array): number {
-  return new DataView(bytes.buffer, bytes.byteOffset).getFloat64(0);
+  serialScratch.set(bytes);
+  return serialView.getFloat64(0);
 }
 
 export interface ReplicatedMachineOptions {
   readonly clock: Pick<ServerClock, "drawName">;
-  /**
-   * Size of the chunks in which a view is encoded, default 1 MiB. Each takes a few milliseconds, and one is
-   * written for each batch of requests. With smaller ones, snapshots fall behind a busy log, which a restart must apply.
-   */
+  /** Size of the chunks in which a view is encoded. Default: it follows the load. */
   readonly viewChunkBytes?: number | undefined;
 }
+
+/**
+ * Requests wait while a chunk of a view is encoded, so chunks are small. They grow with the transactions since the last chunk. Otherwise
+ * snapshots would fall behind a busy log, which takes memory, and which a restart must apply.
+ */
+const viewChunks = { bytesMin: 48 * 1024, bytesMax: 1024 * 1024, bytesPerLogByte: 16 };
 
 const nothing = new Uint8Array(0);
 
@@ -72,7 +79,7 @@ const nothing = new Uint8Array(0);
  * Adapts `CoordMachine` to consensus, and consensus to the pipeline's `Replication` port. Consensus sees bytes; the
  * pipeline sees requests, transactions and tokens. A log entry is a mark and a transaction.
  */
-export class ReplicatedMachine implements Machine, Replication {
+export class ReplicatedMachine implements AsyncMachine, Replication {
   /** Required, because a transaction is only valid after all those that were prepared before it. */
   readonly needsPrimaryOrder: boolean = true;
   readonly sharesBytes: boolean = true;
@@ -82,6 +89,8 @@ export class ReplicatedMachine implements Machine, Replication {
   /** Own requests, in the order in which they were submitted. */
   readonly #local = new Fifo<LocalRequest>();
   #lastSerial = 0;
+  /** Size of the transactions since the last chunk of a view. */
+  #logBytes = 0;
   #isLeading = false;
   /** Transactions that this server prepared as the leader, in order. `apply` need not decode them again. */
   readonly #prepared = new Fifo<{ readonly position: bigint; readonly txn: Txn }>();
@@ -178,6 +187,7 @@ export class ReplicatedMachine implements Machine, Replication {
     const reader = new JuteReader(bytes);
     const { incarnation, token } = readMark(reader);
     const txn = this.#takePrepared(position) ?? readTxn(reader);
+    this.#logBytes += bytes.length;
     const result = this.#machine.apply(position, txn);
     this.#listener?.committed({ token: incarnation === this.#incarnation ? token : 0, txn, result });
     return nothing;
@@ -188,13 +198,22 @@ export class ReplicatedMachine implements Machine, Replication {
   }
 
   view(): Iterable<Uint8Array> {
-    return packedChunks(this.#machine.snapshot(this.#options.viewChunkBytes));
+    const { bytesMin, bytesMax, bytesPerLogByte } = viewChunks;
+    const nextBytes = (): number => {
+      const bytes = Math.min(bytesMax, Math.max(bytesMin, bytesPerLogByte * this.#logBytes));
+      this.#logBytes = 0;
+      return bytes;
+    };
+    this.#logBytes = 0;
+    return packedChunks(this.#machine.snapshot(this.#options.viewChunkBytes ?? nextBytes));
   }
 
-  restore(chunks: readonly Uint8Array[]): void {
+  async restoreStream(chunks: AsyncIterable<Uint8Array>): Promise<void> {
+    const decoder = new SnapshotDecoder();
+    for await (const chunk of chunks) decoder.add(unpacked(chunk));
     // A start without a snapshot. The tree is new, and has the configuration of this server.
-    if (chunks.length === 0) return;
-    this.#machine.restore(unpackedChunks(chunks));
+    if (decoder.isEmpty) return;
+    this.#machine.restore(decoder);
     this.#prepared.clear();
     this.#listener?.restored();
   }

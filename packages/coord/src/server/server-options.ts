@@ -128,7 +128,7 @@ export interface ServerOptions extends EnsembleTiming {
   readonly snapshotTxns?: number;
   /**
    * Size of the transactions after which the server takes a snapshot, even before `snapshotTxns`. Default 64 MiB, or
-   * the size of the last snapshot if that is larger. The server holds these transactions in memory. ZooKeeper's
+   * a quarter of all paths and data if that is larger. The server holds these transactions in memory. ZooKeeper's
    * `snapSizeLimitInKb`.
    */
   readonly snapshotBytes?: number;

@@ -14,7 +14,7 @@ test("data stays intact while other data is added and released", () => {
     fc.property(
       fc.array(fc.oneof({ weight: 2, arbitrary: keep }, release, keepNull), { maxLength: 200 }),
       (changes) => {
-        const pool = new DataPool();
+        const pool = new DataPool<Uint8Array>((bytes) => new Uint8Array(bytes));
         const kept: { readonly location: DataLocation; readonly data: Uint8Array | null }[] = [];
         for (const change of changes) {
           if (change.kind === "release") {

@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { CoordMachine } from "../../src/core/coord-machine.ts";
 import { anyServer } from "../../src/core/session-table.ts";
 import type { WriteOp } from "../../src/core/write-request.ts";
+import { decodeSnapshot } from "./decode-snapshot.ts";
 
 const sessionId = 7n;
 const password = new Uint8Array(16);
@@ -44,10 +45,10 @@ test("an expiry does not end a session that was attached again before it was pre
 test("a session from a snapshot expires, unless it was attached again", () => {
   const machine = new CoordMachine({ extendedTypesEnabled: true, enforceQuota: false, reconfigEnabled: false });
   committed(machine, [1, open]);
-  machine.restore([...machine.snapshot()]);
+  machine.restore(decodeSnapshot([...machine.snapshot()]));
   const waiting = over(machine);
   expect(committed(machine, [1, back], [anyServer, waiting])).toEqual(["attachSession", "error"]);
-  machine.restore([...machine.snapshot()]);
+  machine.restore(decodeSnapshot([...machine.snapshot()]));
   expect(committed(machine, [anyServer, over(machine)])).toEqual(["closeSession"]);
 });
 

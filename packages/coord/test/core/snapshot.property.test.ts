@@ -1,10 +1,10 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { CoordMachine } from "../../src/core/coord-machine.ts";
-import { decodeSnapshot } from "../../src/core/snapshot.ts";
 import type { Txn } from "../../src/core/txn.ts";
 import type { WriteOp } from "../../src/core/write-request.ts";
 import { create, createSession, readWhileChanging, multi, open, remove, setData, World } from "./world.ts";
+import { decodeSnapshot } from "./decode-snapshot.ts";
 
 const path = fc.constantFrom("/a", "/b", "/a/a", "/a/b", "/b/a", "/a/a/a");
 const op: fc.Arbitrary<WriteOp> = fc.oneof(
@@ -31,7 +31,7 @@ test("a restored machine has the same bytes and the same replies as the original
         const world = new World();
         for (const one of before) world.do(one);
         const twin = new CoordMachine(rules);
-        twin.restore([...world.machine.snapshot(chunkBytes)]);
+        twin.restore(decodeSnapshot([...world.machine.snapshot(chunkBytes)]));
         expect(bytesOf(twin)).toEqual(bytesOf(world.machine));
         for (const one of after) {
           const request = { serverId: 1, sessionId: world.sessionId, xid: 1, ids: [], op: one };
@@ -116,6 +116,6 @@ test("preparing several requests ahead gives the same transactions as one at a t
 
 test("an invalid snapshot is rejected and changes nothing", () => {
   const { machine } = new World().ok(create("/kept"));
-  expect(() => machine.restore([new Uint8Array(40)])).toThrow(/malformed-record/);
+  expect(() => machine.restore(decodeSnapshot([new Uint8Array(40)]))).toThrow(/malformed-record/);
   expect(machine.tree.get("/kept")).toBeDefined();
 });

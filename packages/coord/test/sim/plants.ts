@@ -55,7 +55,7 @@ export const plants: readonly CoordPlant[] = [
   planted(1, "a snapshot loses the counter of sequential nodes", [
     snapshot,
     "tree.restoreNode(path, nodeCodec.read(reader));",
-    "tree.restoreNode(path, { ...nodeCodec.read(reader), childCreates: 0 });",
+    "tree.restoreNode(path, nodeCodec.read(reader)); tree.get(path).childCreates = 0;",
   ]),
   planted(410, "connections stay open when the state is replaced", [
     pipeline,

@@ -1,4 +1,4 @@
-import { type Machine, openReplica, type Replica, type ReplicaStatus, zab } from "@tutti/consensus";
+import { type AsyncMachine, openReplica, type Replica, type ReplicaStatus, zab } from "@tutti/consensus";
 import type { SimProcess, SimWorld, Torment } from "@tutti/consensus/sim";
 import { assert } from "@tutti/stdx";
 import { CoordError } from "../../src/coord-error.ts";
@@ -174,7 +174,7 @@ export class SimServer {
   }
 
   /** Wraps the machine, so that the judge sees everything that is applied. */
-  #witness(process: SimProcess, { replication, machine }: ReplicatedParts, now: () => Moment): Machine {
+  #witness(process: SimProcess, { replication, machine }: ReplicatedParts, now: () => Moment): AsyncMachine {
     const { judge, shape, onTxn } = this.#options;
     const inner: ReplicatedMachine = replication;
     let sinceCompared = 0;
@@ -203,10 +203,10 @@ export class SimServer {
       },
       snapshot: () => inner.snapshot(),
       view: () => inner.view(),
-      restore: (chunks) => {
-        inner.restore(chunks);
+      restoreStream: async (chunks, { position }) => {
+        await inner.restoreStream(chunks);
         judge.counts.restores += 1;
-        if (chunks.length > 0) this.#check(compare);
+        if (position > 0n && process.isAlive) this.#check(compare);
       },
       reported: (from, bytes) => {
         inner.reported(from, bytes);
