@@ -21,11 +21,7 @@ export const zabPlants: readonly ZabPlant[] = [
   else brokenStream(state, entry.zxid, state.log.end);`,
         'state.log.append(entry); if (learning.phase === "synchronization") state.log.outside.add(entry.zxid);',
       ],
-      [
-        "core/log-mirror.ts",
-        "assert(isSuccessor(this.end, entry.zxid), `${formatZxid(entry.zxid)} follows ${formatZxid(this.end)} in a log`);",
-        "",
-      ],
+      ["core/log-mirror.ts", "assertFollows(this.end, entry.zxid);", ""],
       [
         "core/log-mirror.ts",
         "  #inFlight: InFlight[] = [];",

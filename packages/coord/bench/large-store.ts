@@ -95,8 +95,8 @@ export async function openLargeTree(command: Command, directory: string, count: 
   const open = (id: number): Promise<Session> => connectSoon(`127.0.0.1:${ports[3 * id - 3]}`);
   const read = (id: number): Promise<unknown> =>
     untilDone(async () => {
-      const reader = await open(id);
-      await reader.get(pathOf(count - 1)).finally(() => reader.close());
+      await using reader = await open(id);
+      await reader.get(pathOf(count - 1));
     });
   await configure(directory, 1, ports.slice(0, 3));
   first.start();

@@ -166,7 +166,9 @@ class WalWriter {
     // segment refers to it. After a power failure the new segment could exist without the old one.
     await this.#disk.syncDirectory();
     if (tail !== undefined) await this.#rewriteTail(tail);
-    if (openEnd !== undefined && this.#restartAt === undefined) await this.#resume(openEnd);
+    // The loss of an only segment would look like an emptied directory, so that one gets a successor.
+    if (openEnd !== undefined && this.#restartAt === undefined && this.#segments.length > 1)
+      await this.#resume(openEnd);
     else await this.#roll([], this.#restartAt !== undefined);
     if (this.#restartAt !== undefined) this.#segments = this.#segments.slice(-1);
     await this.#clean();

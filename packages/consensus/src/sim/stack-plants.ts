@@ -95,16 +95,16 @@ const shippedFaults: readonly PlantedFault[] = [
     name: "tail-not-written-again",
     source: "the writes of a killed process count as durable without a new sync",
     disk: (disk) => {
-      const own = new Set<string>();
-      const rename = (source: string, target: string): Promise<void> => {
-        own.add(target);
-        return disk.rename(source, target);
-      };
-      const changed = withFiles(disk, (file, name) => {
-        const isOld = name.startsWith("log-") && !own.has(name);
-        return isOld ? { ...file, write: nothing, sync: nothing } : file;
+      // The recovery ends when the log prepares its spare file.
+      let isRecovering = true;
+      return withFiles(disk, (file, name) => {
+        isRecovering &&= name.startsWith("log-");
+        return {
+          ...file,
+          write: (bytes, at) => (isRecovering ? nothing() : file.write(bytes, at)),
+          sync: () => (isRecovering ? nothing() : file.sync()),
+        };
       });
-      return { ...changed, rename };
     },
   },
 ];

@@ -81,7 +81,7 @@ describe("the write-ahead log", () => {
       if (counter % 2 === 0) await wal.seal();
       await wal.close();
     }
-    expect((await disk.list()).filter((name) => name.startsWith("log-"))).toEqual([segmentName(1)]);
+    expect((await disk.list()).filter((name) => name.startsWith("log-"))).toHaveLength(2);
   });
 
   test("returns the durable writes, across segments and restarts", async () => {
@@ -205,7 +205,7 @@ describe("a file renamed by a process that was killed before it synced the direc
         },
       });
       const wal = await open(disk);
-      await wal.persist([append(entry(1, 1), entry(1, 2))]);
+      await wal.persist([append(entry(1, 1), entry(1, 2, segmentBytes))]);
       isLast = true;
       for (let runs = 0; runs < 2; runs += 1) {
         const filling = append(entry(1, 3 + runs, segmentBytes));

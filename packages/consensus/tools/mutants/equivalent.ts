@@ -180,8 +180,7 @@ export const equivalents: readonly Equivalent[] = [
   {
     file: "log-mirror.ts",
     line: "for (const entry of recovered.entries) {",
-    original:
-      "{ assert(isSuccessor(previous, entry.zxid), `${formatZxid(entry.zxid)} follows ${formatZxid(previous)} in a log`); previous = entry.zxid; }",
+    original: "{ assertFollows(previous, entry.zxid); previous = entry.zxid; }",
     replacement: "{}",
     reason: asserted,
   },

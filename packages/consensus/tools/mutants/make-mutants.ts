@@ -104,7 +104,9 @@ export function withoutCounting(texts: Texts): Texts {
 function assertionsIn(text: string): readonly ts.TextRange[] {
   const found: ts.TextRange[] = [];
   const visit = (node: ts.Node): void => {
-    const isAssertion = ts.isCallExpression(node) && node.expression.getText() === "assert";
+    const isAssertion = ts.isCallExpression(node)
+      ? node.expression.getText() === "assert"
+      : ts.isFunctionDeclaration(node) && node.name?.text === "assertFollows";
     if (isAssertion) found.push({ pos: node.getStart(), end: node.end + 1 });
     else ts.forEachChild(node, visit);
   };
