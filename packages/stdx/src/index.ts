@@ -38,4 +38,3 @@ export {
 export { withValidCallback } from "./with-valid-callback.ts";
 export { withoutCode } from "./without-code.ts";
 export { isOutOfSpace } from "./is-out-of-space.ts";
-export { surviveFullDisk, type SurvivingServer } from "./survive-full-disk.ts";

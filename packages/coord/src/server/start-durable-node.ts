@@ -1,4 +1,5 @@
-import { guardLogger, surviveFullDisk } from "@tutti/stdx";
+import { surviveFullDisk } from "@tutti/consensus";
+import { guardLogger } from "@tutti/stdx";
 import { coordErrorOf, type Membership } from "./open-pipeline.ts";
 import { createServerEvents } from "./server-events.ts";
 import type { ResolvedOptions } from "./server-options.ts";

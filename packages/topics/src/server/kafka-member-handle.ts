@@ -1,5 +1,4 @@
-import type { TransportTls } from "@tutti/consensus";
-import { surviveFullDisk } from "@tutti/stdx";
+import { surviveFullDisk, type TransportTls } from "@tutti/consensus";
 import { resolveLogger } from "../client/resolve-logger.ts";
 import { Cluster } from "../remote/cluster.ts";
 import { remoteTopics } from "../remote/remote-backend.ts";

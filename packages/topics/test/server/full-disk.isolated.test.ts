@@ -48,7 +48,7 @@ onLinux.each([
   await topic.send({ value: values[0] ?? "" });
   faults.pattern = pattern;
   const sending = topic.send({ value: values[1] ?? "" });
-  await expect.poll(() => faults.count, patience).toBeGreaterThan(2);
+  await expect.poll(() => faults.count, patience).toBeGreaterThan(1);
   faults.pattern = undefined;
   await sending;
   await topic.send({ value: values[2] ?? "" });

@@ -1,5 +1,4 @@
-import { isOutOfSpace } from "./is-out-of-space.ts";
-import { createBackoff } from "./retry.ts";
+import { createBackoff, isOutOfSpace } from "@tutti/stdx";
 
 /** A server from one start to its stop. */
 interface Run {
@@ -14,7 +13,7 @@ interface Restarts<Server> {
   readonly logger: Readonly<Record<"info" | "warn" | "error", (message: string) => void>> | undefined;
 }
 
-export interface SurvivingServer<Server> extends Run {
+interface SurvivingServer<Server> extends Run {
   /** The latest run. It has stopped while there is a `problem`. */
   readonly current: Server;
   /** undefined: the server does not wait for space. */
@@ -28,6 +27,7 @@ const fullDisk = "the disk is full; this server recovers from its log when there
 /**
  * Starts a server again whenever a full disk has stopped it. After a failed sync the system may have dropped the written pages, and a
  * second sync would still succeed. So only a recovery can tell what is stored.
+ * @internal
  */
 export function surviveFullDisk<Server extends Run>(
   first: Server,
