@@ -37,9 +37,13 @@ export function surviveFullDisk<Server extends Run>(
   const { signal } = closing;
   const backoff = createBackoff({ firstDelayMs: 100, delayMsMax: 2000 }, { signal });
   const changes = new Map<string, (server: Server) => unknown>();
+  const changing = new Set<Promise<unknown>>();
   const state: { current: Server; problem: string | undefined } = { current: first, problem: undefined };
   const runAgain = async (): Promise<unknown> => {
-    const next = (state.current = await start(signal));
+    const next = await start(signal);
+    // Otherwise a change in progress would reach only the run that has stopped.
+    while (changing.size > 0) await Promise.all(changing);
+    state.current = next;
     try {
       await Promise.all(Array.from(changes.values(), (apply) => apply(next)));
       state.problem = undefined;
@@ -68,10 +72,11 @@ export function surviveFullDisk<Server extends Run>(
   const change: SurvivingServer<Server>["change"] = (name, apply) => {
     const result = apply(state.current);
     // The caller gets the rejection.
-    Promise.resolve(result).then(
-      () => changes.set(name, apply),
-      () => undefined,
-    );
+    const settled: Promise<unknown> = Promise.resolve(result)
+      .then(() => changes.set(name, apply))
+      .catch(() => undefined)
+      .finally(() => changing.delete(settled));
+    changing.add(settled);
     return result;
   };
   return Object.assign(state, { stopped, close, change });
