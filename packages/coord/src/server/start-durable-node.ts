@@ -1,5 +1,5 @@
 import { surviveFullDisk } from "@tutti/consensus";
-import { guardLogger } from "@tutti/stdx";
+import { guardLogger, isOutOfSpace } from "@tutti/stdx";
 import { coordErrorOf, type Membership } from "./open-pipeline.ts";
 import { createServerEvents } from "./server-events.ts";
 import type { ResolvedOptions } from "./server-options.ts";
@@ -30,6 +30,10 @@ export async function startDurableNode(options: ResolvedOptions, join: Join): Pr
   const watch = (server: CoordServer): CoordServer => {
     // `serving` of a run also resolves when it stops.
     void Promise.race([server.stopped, server.serving]).then((error) => error ?? serving.resolve());
+    void server.stopped.then((error) => {
+      if (isOutOfSpace(error) && server.mode !== "looking")
+        queueMicrotask(() => events.emit("mode", { mode: "looking" }));
+    });
     return server;
   };
   const runs = surviveFullDisk(watch(first), {
@@ -40,7 +44,7 @@ export async function startDurableNode(options: ResolvedOptions, join: Join): Pr
   return {
     ...first,
     get mode() {
-      return runs.current.mode;
+      return runs.problem === undefined ? runs.current.mode : "looking";
     },
     serving: Promise.race([serving.promise, stopped.then(() => undefined)]),
     stopped,

@@ -25,10 +25,13 @@ onLinux.each([
   await using server = await start(dataDir);
   await using session = await connect(server.connectString, { sessionTimeoutMs: 40_000 });
   await session.create("/before", "", { mode: "ephemeral" });
+  const modes: string[] = [];
+  server.events.on("mode", ({ mode }) => modes.push(mode));
   faults.pattern = /tutti-full/;
   await expect(session.create("/lost", "")).rejects.toThrow("[connection-lost]");
   await expect.poll(() => faults.count, patience).toBeGreaterThan(2);
   await expect.poll(() => server.checkHealth().problem, patience).toContain("the disk is full");
+  expect([server.mode, modes.at(-1)]).toEqual(["looking", "looking"]);
   faults.pattern = undefined;
   await session.create("/after", "");
   expect((await session.children("/")).toSorted()).toEqual(["after", "before", "zookeeper"]);
