@@ -23,7 +23,8 @@ export async function openMemberHandle(options: KafkaMemberOptions, own: KafkaMe
   const topics = remoteTopics(cluster);
   let closing: Promise<void> | undefined;
   const close = (): Promise<void> => {
-    if (runs.problem !== undefined) cluster.close();
+    // Calls must not wait for space, also if the disk becomes full only now.
+    void runs.current.stopped.then(() => cluster.close());
     // The consumers commit and leave while the member still serves them.
     return (closing ??= topics.close().then(runs.close));
   };

@@ -55,3 +55,14 @@ onLinux.each([
   expect((await valuesOf(topic)).map((value) => values.indexOf(String(value)))).toEqual([0, 1, 2]);
   await expect.poll(() => member.checkHealth().isHealthy, patience).toBe(true);
 });
+
+onLinux("a member whose disk becomes full while it closes does not wait for space", async () => {
+  await using scratch = await scratchDirectory();
+  const [port = 0, clientPort = 0] = await freePorts(2);
+  const servers = new Map([[1, { host: "127.0.0.1", port, clientPort }]]);
+  const member = await startKafkaMember({ id: 1, servers, directory: scratch.at("data"), onWarning });
+  const topic = await member.topics.openTopic("t");
+  await topic.send({ value: "before" });
+  faults.pattern = /log-\d+$/;
+  await Promise.all([expect(topic.send({ value: "lost" })).rejects.toMatchObject({ code: "closed" }), member.close()]);
+});
