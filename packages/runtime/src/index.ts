@@ -51,6 +51,7 @@ export { processMemoryBytes } from "./executor/process-memory.ts";
 export { urlBeside } from "./executor/module-file.ts";
 export { returnsArrayLiteral } from "./closure/returns-array-literal.ts";
 export { decodeRows, encodeRows, markPlainTuples } from "./codec/rows-codec.ts";
+export { copyRows } from "./codec/row-copier.ts";
 export { registerValueClass } from "./codec/value-classes.ts";
 export { reviveError } from "./executor/portable-error.ts";
 export { ownPlatform } from "./hosted/check-platform.ts";

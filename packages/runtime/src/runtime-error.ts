@@ -15,7 +15,8 @@ import { withoutCode } from "@tutti/stdx";
  * - `canceled`: A signal was aborted. `@tutti/coord` and `@tutti/topics` call this `aborted`. Remedy: Ignore the error
  *   if the program meant to cancel.
  * - `timeout`: A time limit has passed. Remedy: Raise `timeoutMs`. It includes the time in the queue.
- * - `queue-full`: Too many calls wait. Remedy: Await some of them, or use `map`.
+ * - `queue-full`: Too many calls wait, or too many stopped functions with native addons have not returned. Remedy: Await
+ *   some of them, or use `map`.
  * - `executor-closed`: The executor was closed before or during the call. Remedy: Await all calls before `close`.
  * - `out-of-memory`: The worker was over its memory limit, and this task used most of it. Remedy: Use more and smaller
  *   partitions, or raise the limit.

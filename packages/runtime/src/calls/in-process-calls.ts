@@ -6,11 +6,12 @@ import type { BatchEnd, BatchStart, Call, CallAnswer, CallLane } from "./call-la
 import { batchLateMs, callWithNotes, type CallNote } from "./call-notes.ts";
 import { RuntimeError } from "../runtime-error.ts";
 import type { InProcessState } from "../state/in-process-state.ts";
+import { copyArguments } from "../codec/row-copier.ts";
 
 /** A batch yields to the event loop after this time. */
 const yieldAfterMs = 12;
 
-/** Runs calls one after another in this thread. Functions and values are live, but are checked as if they travelled. */
+/** Runs calls one after another in this thread. Functions and results are live, but are checked as if they travelled. */
 export function createInProcessCalls(state: InProcessState): CallLane<AnyFunction> {
   return {
     isSerialized: false,
@@ -55,7 +56,9 @@ async function runBatch(batch: readonly Call<AnyFunction>[], onNote: BatchStart[
   const timer = batch.length > 1 ? setTimeout(shrink, batchLateMs) : undefined;
   for (const [index, call] of batch.entries()) {
     const fn = call.code as (...all: readonly unknown[]) => unknown;
-    const answer = await answerOf(() => callWithNotes(() => fn(...call.args), call, { index, send }));
+    const answer = await answerOf(() =>
+      callWithNotes(() => fn(...copyArguments(call.args, call.transfers)), call, { index, send }),
+    );
     if (performance.now() - turnStartedAtMs > yieldAfterMs) {
       await setImmediate();
       turnStartedAtMs = performance.now();

@@ -37,10 +37,10 @@ const tags = {
   serializedWithClasses: 13,
 } as const;
 
-const tupleLengthMax = 32;
-const recordKeysMax = 256;
+export const tupleLengthMax = 32;
+export const recordKeysMax = 256;
 /** Deeper values go to V8's serializer, so that this recursion cannot overflow the stack. */
-const columnDepthMax = 8;
+export const columnDepthMax = 8;
 
 /**
  * Encodes rows into one buffer. Throws `cannot-travel` if decoding would not give the same value.
@@ -70,6 +70,11 @@ const plainTuples = new WeakSet<readonly unknown[]>();
 export function markPlainTuples(rows: unknown[]): unknown[] {
   plainTuples.add(rows);
   return rows;
+}
+
+/** True for a list of {@link markPlainTuples}. */
+export function arePlainTuples(rows: readonly unknown[]): boolean {
+  return plainTuples.has(rows);
 }
 
 /** Appends rows in the format of {@link encodeRows}. Start at an aligned position. */

@@ -8,7 +8,7 @@ import { stateNames } from "../state/state-options.ts";
 
 /** Options of {@link createExecutor}. */
 export interface ExecutorOptions extends Omit<ThreadExecutorOptions, "threadsMax"> {
-  /** Number of threads. 0 runs everything in the current thread. Default: the cores of this machine. */
+  /** Number of threads. 0 runs everything in the current thread. Default: one for each core, as far as they fit into memory. */
   readonly threads?: number;
 }
 

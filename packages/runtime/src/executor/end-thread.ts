@@ -1,9 +1,23 @@
 import { setTimeout } from "node:timers/promises";
 import type { Worker } from "node:worker_threads";
 import { stopFunction } from "./stop-function.ts";
-import { beatWord, callbackWord, callsWord, endingWord, type ThreadWords } from "./thread-words.ts";
+import {
+  beatWord,
+  callbackWord,
+  callsWord,
+  endingWord,
+  type ThreadWords,
+  addonWord,
+  drainedWord,
+  workWord,
+} from "./thread-words.ts";
+import type { ToThread } from "./thread-messages.ts";
 
 const pollMs = 5;
+const retiredPollMs = 50;
+
+/** How long the caller waits for the end of an idle thread with addons. */
+const drainMsMax = 1_500;
 
 /** A callback that blocks the event loop for this long is stopped. */
 const busyAfterMs = 500;
@@ -14,9 +28,39 @@ const waitMsMax = 10_000;
 /**
  * Ends a thread as soon as no native call is pending in it, because Node.js aborts the process if a call settles in a
  * thread that is being ended. The thread interrupts its calls itself. A callback that does not return is stopped.
+ *
+ * The calls of the user's addons are not counted. A thread with such an addon is retired: it ends after its work, and the caller does
+ * not wait for that work.
  */
 export async function endThread(worker: Worker, words: ThreadWords): Promise<void> {
   Atomics.store(words, endingWord, 1);
+  if (!hasAddon(words)) return await endAfterCalls(worker, words);
+  const isIdle = Atomics.load(words, workWord) === 0;
+  worker.unref();
+  const ended = retire(worker, words);
+  if (!isIdle) return;
+  const waiting = new AbortController();
+  await Promise.race([ended, setTimeout(drainMsMax, undefined, { signal: waiting.signal })]);
+  waiting.abort();
+}
+
+export function hasAddon(words: ThreadWords): boolean {
+  return Atomics.load(words, addonWord) === 1;
+}
+
+/** True if the thread may be inside an addon of the user. */
+export function mayBeInAddon(words: ThreadWords, { isRetired }: { readonly isRetired: boolean }): boolean {
+  return hasAddon(words) && Atomics.load(words, drainedWord) === 0 && (isRetired || Atomics.load(words, workWord) > 0);
+}
+
+async function retire(worker: Worker, words: ThreadWords): Promise<void> {
+  worker.postMessage({ kind: "retire" } satisfies ToThread);
+  while (worker.threadId !== -1 && Atomics.load(words, drainedWord) === 0)
+    await setTimeout(retiredPollMs, undefined, { ref: false });
+  await endAfterCalls(worker, words);
+}
+
+async function endAfterCalls(worker: Worker, words: ThreadWords): Promise<void> {
   const startedAtMs = performance.now();
   let turnedAtMs = startedAtMs;
   let beat = Atomics.load(words, beatWord);

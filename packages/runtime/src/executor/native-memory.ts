@@ -1,6 +1,5 @@
-import { availableParallelism } from "node:os";
 import { isMainThread, workerData } from "node:worker_threads";
-import { processMemoryBytes } from "./process-memory.ts";
+import { processMemoryBytes, defaultThreadCount } from "./process-memory.ts";
 
 /** Memory that Node.js needs by itself, and for the rows of each task thread. */
 const nodeBytes = 128 * 1024 * 1024;
@@ -24,5 +23,5 @@ export function nativeMemoryData(bytes: number | undefined): Readonly<Record<str
 export function nativeMemoryBytes(): number {
   if (isMainThread) return processMemoryBytes() - nodeBytes;
   const given = (workerData as Readonly<Record<string, unknown>> | null | undefined)?.[key];
-  return typeof given === "number" ? given : nativeShareOf(processMemoryBytes(), availableParallelism());
+  return typeof given === "number" ? given : nativeShareOf(processMemoryBytes(), defaultThreadCount());
 }

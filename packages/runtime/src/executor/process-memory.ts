@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { totalmem } from "node:os";
+import { availableParallelism, totalmem } from "node:os";
 
 /** Facts that determine the memory of a process. */
 export interface MemoryFacts {
@@ -22,6 +22,18 @@ export function processMemoryBytes(): number {
     constrainedBytes: process.constrainedMemory(),
     readText: readTextIfThere,
   });
+}
+
+/** Memory of the main thread, and of each other thread, before there are any rows. */
+export const mainBytes: number = 128 * 1024 * 1024;
+export const threadBytes: number = 64 * 1024 * 1024;
+
+/** Returns one thread for each core, but no more than fit into memory, because a container may see all cores of its host. */
+export function defaultThreadCount(
+  memoryBytes: number = processMemoryBytes(),
+  coreCount: number = availableParallelism(),
+): number {
+  return Math.max(1, Math.min(coreCount, Math.floor((memoryBytes - mainBytes) / threadBytes)));
 }
 
 /** Returns the least of the machine's memory and the limits of all cgroups around the process. */

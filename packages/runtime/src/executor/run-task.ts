@@ -43,6 +43,8 @@ export async function runTask(stage: LoadedStage, { blocks, isMetered, ...parts 
       memory: blocks.memory,
       meter: isMetered ? meter : undefined,
     });
+    // Nobody would free the blocks of a task that has outlived its job on a retired thread.
+    await parts.checkpoint();
     const slices = blocks.finish(output.slices);
     const { rowCount, sliceRows, notes = [] } = output;
     spilledBytes += blocks.spilledBytes();

@@ -11,6 +11,8 @@ import type { Variables } from "../state/state-options.ts";
 
 /** Messages to a thread. A stage is announced to each thread once, before its first task there. */
 export type ToThread =
+  /** Asks a thread with addons to end after its work. */
+  | { readonly kind: "retire" }
   | (AnnouncedStage & Relocated)
   /** Sent once to each thread, and again after the broadcast was dropped. */
   | { readonly kind: "broadcast"; readonly shipment: BroadcastShipment }

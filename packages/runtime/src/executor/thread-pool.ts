@@ -22,6 +22,12 @@ export interface ThreadPoolOptions extends Omit<ThreadOptions, "onEnd"> {
   readonly threadsMax: number;
 }
 
+/** A pool replaces this many retired threads, or as many as it has threads. Each further one takes the place of a working thread. */
+const replacedCountMin = 4;
+
+/** How long work waits if retired threads have taken all places. */
+const blockedMsMax = 10_000;
+
 export function createThreadPool({ threadsMax, ...limits }: ThreadPoolOptions): ThreadPool {
   checkThreadsStart();
   const all = new Set<Thread>();
@@ -30,13 +36,17 @@ export function createThreadPool({ threadsMax, ...limits }: ThreadPoolOptions): 
   const outdated = new WeakSet<Thread>();
   const closing = new Set<Promise<void>>();
   let isClosed = false;
+  /** Number of stopped threads that may still be inside a native addon. */
+  let retiredCount = 0;
+  let blockedTimer: NodeJS.Timeout | undefined;
+  const capacity = (): number => threadsMax - Math.max(0, retiredCount - Math.max(replacedCountMin, threadsMax));
 
   const remove = (thread: Thread): void => {
     all.delete(thread);
     if (idle.includes(thread)) idle.splice(idle.indexOf(thread), 1);
   };
 
-  const retire = (thread: Thread): void => {
+  const dismiss = (thread: Thread): void => {
     remove(thread);
     const closed = thread.close().finally(() => closing.delete(closed));
     closing.add(closed);
@@ -46,9 +56,14 @@ export function createThreadPool({ threadsMax, ...limits }: ThreadPoolOptions): 
   const take = (profile: ThreadProfile): Thread => {
     const position = idle.findLastIndex((one) => fitsProfile(one.profile, profile));
     if (position >= 0) return idle.splice(position, 1)[0]!;
-    if (all.size >= threadsMax) retire(idle[0]!);
-    const onEnd = (): void => {
+    if (all.size >= capacity()) dismiss(idle[0]!);
+    const onEnd = (exited: Promise<void> | undefined): void => {
       remove(thread);
+      if (exited !== undefined) retiredCount += 1;
+      void exited?.then(() => {
+        retiredCount -= 1;
+        serve();
+      });
       queueMicrotask(serve);
     };
     const thread = startThread({ ...limits, profile, onEnd });
@@ -57,7 +72,7 @@ export function createThreadPool({ threadsMax, ...limits }: ThreadPoolOptions): 
   };
 
   const serve = (): void => {
-    while (waiting.length > 0 && (idle.length > 0 || all.size < threadsMax)) {
+    while (waiting.length > 0 && (idle.length > 0 || all.size < capacity())) {
       const { profile, resolve, reject } = waiting.shift()!;
       try {
         resolve(take(profile));
@@ -65,6 +80,15 @@ export function createThreadPool({ threadsMax, ...limits }: ThreadPoolOptions): 
         reject(thrown);
       }
     }
+    if (waiting.length > 0 && all.size === 0) blockedTimer ??= setTimeout(rejectBlocked, blockedMsMax);
+    else blockedTimer = void clearTimeout(blockedTimer);
+  };
+
+  const rejectBlocked = (): void => {
+    const what = `no thread can start, because ${retiredCount} stopped functions that use native addons have not returned`;
+    for (const { reject } of waiting.splice(0))
+      reject(new RuntimeError("queue-full", `${what}; try again later, or restart the process`));
+    serve();
   };
 
   return {
@@ -77,17 +101,17 @@ export function createThreadPool({ threadsMax, ...limits }: ThreadPoolOptions): 
     },
     giveBack(thread) {
       if (!all.has(thread)) return;
-      if (outdated.has(thread)) retire(thread);
+      if (outdated.has(thread)) dismiss(thread);
       else idle.push(thread);
       serve();
     },
     hasWaiters: () => waiting.length > 0,
     endIdle() {
-      for (const thread of [...idle]) retire(thread);
+      for (const thread of [...idle]) dismiss(thread);
     },
     async disposeValues() {
       for (const thread of all) if (thread.hasValues()) outdated.add(thread);
-      for (const thread of idle.filter((one) => outdated.has(one))) retire(thread);
+      for (const thread of idle.filter((one) => outdated.has(one))) dismiss(thread);
       await Promise.all(closing);
     },
     forget(keys) {
@@ -95,9 +119,10 @@ export function createThreadPool({ threadsMax, ...limits }: ThreadPoolOptions): 
     },
     async close() {
       isClosed = true;
+      clearTimeout(blockedTimer);
       const closed = new RuntimeError("executor-closed", "the executor was closed");
       for (const waiter of waiting.splice(0)) waiter.reject(closed);
-      for (const thread of [...all]) retire(thread);
+      for (const thread of [...all]) dismiss(thread);
       await Promise.all(closing);
     },
   };

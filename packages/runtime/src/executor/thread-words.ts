@@ -15,8 +15,17 @@ export const callbackWord = 2;
 /** Position of a counter that grows with each turn of the thread's event loop while calls are pending. */
 export const beatWord = 3;
 
+/** Position of a word that is 1 once code of the user has loaded a native addon, whose calls nothing counts. */
+export const addonWord = 4;
+
+/** Position of the number of running tasks, batches of calls and imports. */
+export const workWord = 5;
+
+/** Position of a word that is 1 once a retired thread can be ended. */
+export const drainedWord = 6;
+
 export function createThreadWords(): ThreadWords {
-  return new Int32Array(new SharedArrayBuffer(4 * Int32Array.BYTES_PER_ELEMENT));
+  return new Int32Array(new SharedArrayBuffer(7 * Int32Array.BYTES_PER_ELEMENT));
 }
 
 /** A distinct name, because user code may set `workerData`, too. */

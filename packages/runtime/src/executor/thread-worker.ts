@@ -28,6 +28,7 @@ import type {
   TaskMessage,
   ToThread,
 } from "./thread-messages.ts";
+import { asUserImport, asWork, drainThread, throwIfEnding, watchAddons } from "./user-addons.ts";
 
 type StageMessage = Extract<ToThread, { kind: "stage" }>;
 
@@ -53,7 +54,7 @@ threadValues.onWarning = (text) => warn({ driver: "", text });
 async function loadAnnounced(message: StageMessage): Promise<LoadedStage> {
   const here = { broadcasts: broadcastsOf(message.broadcastIds), relocation: message.relocation, warn };
   await setup;
-  return await loadStage(message, here);
+  return await asUserImport(() => loadStage(message, here));
 }
 
 /** Tasks that have ended wait no longer than this for the start of another one. */
@@ -79,6 +80,7 @@ async function runTasks({ tasks, lastStarted }: Extract<ToThread, { kind: "tasks
 async function runAnnounced(task: TaskMessage): Promise<DoneMessage> {
   const stage = await stages.get(task.stageKey);
   if (stage === undefined) throw new RuntimeError("invalid-argument", `stage ${task.stageKey} was never announced`);
+  throwIfEnding();
   return await runTask(stage, {
     partition: task.partition,
     attempt: task.attempt,
@@ -87,6 +89,7 @@ async function runAnnounced(task: TaskMessage): Promise<DoneMessage> {
     blocks: openAttemptBlocks(task.place),
     isMetered: task.isMetered === true,
     checkpoint: () => {
+      throwIfEnding();
       if (Atomics.load(task.jobIsOver, 0) === 1) throw new RuntimeError("canceled", `${stage.name} has ended`);
     },
   });
@@ -102,7 +105,7 @@ async function loadFunction({
 }: Extract<ToThread, { kind: "function" }>): Promise<AnyFunction> {
   const here = { broadcasts: broadcastsOf(broadcastIds), relocation, warn };
   await setup;
-  const [fn] = await reviveWith(closures, here);
+  const [fn] = await asUserImport(() => reviveWith(closures, here));
   if (fn === undefined) throw new RuntimeError("invalid-argument", "the announced value is not a function");
   return fn;
 }
@@ -112,6 +115,7 @@ async function answerCall(call: SentCall, index: number, send: (note: CallNote) 
   try {
     const fn = await functions.get(key);
     if (fn === undefined) throw new RuntimeError("invalid-argument", `the function ${key} was never announced`);
+    throwIfEnding();
     const result = callWithNotes(() => (fn as (...all: readonly unknown[]) => unknown)(...args), call, { index, send });
     const value: unknown = isThenable(result) ? await result : result;
     checkTravels(value, { isSerialized: true });
@@ -163,6 +167,8 @@ function sendAnswer(answer: SentAnswer, toMessage: (answer: SentAnswer) => FromT
   }
 }
 
+watchAddons();
+
 // By default Node.js would end the thread in the middle of its native calls.
 process.on("uncaughtException", (thrown: unknown) => {
   parentPort?.postMessage({ kind: "crashed", error: portError(thrown) } satisfies FromThread);
@@ -185,7 +191,7 @@ parentPort?.on("message", (message: ToThread) => {
       break;
     }
     case "tasks":
-      void runTasks(message);
+      void asWork(() => runTasks(message));
       break;
     case "function": {
       const loading = runNative(() => loadFunction(message));
@@ -194,17 +200,22 @@ parentPort?.on("message", (message: ToThread) => {
       break;
     }
     case "calls":
-      void runCalls(message);
+      void asWork(() => runCalls(message));
       break;
     case "setup":
-      setup = runNative(() => importModules(message.modules));
+      setup = runNative(() => asUserImport(() => importModules(message.modules)));
       setup.catch(() => undefined);
       break;
     case "env":
       setVariables(message.changes);
       break;
     case "dispose":
-      void threadValues.dispose().then((warnings) => post({ kind: "disposed", id: message.id, warnings }));
+      void asWork(() => threadValues.dispose()).then((warnings) =>
+        post({ kind: "disposed", id: message.id, warnings }),
+      );
+      break;
+    case "retire":
+      void drainThread();
       break;
     case "broadcast":
       broadcasts.set(message.shipment.id, reviveBroadcast(message.shipment));

@@ -1,16 +1,15 @@
-import { availableParallelism } from "node:os";
 import { Worker, type WorkerOptions } from "node:worker_threads";
 import type { CapturedBroadcast } from "../broadcast/broadcast.ts";
 import type { CallNote } from "../calls/call-notes.ts";
 import { readableFormat } from "../closure/wire.ts";
 import { RuntimeError } from "../runtime-error.ts";
-import { endThread } from "./end-thread.ts";
+import { endThread, hasAddon, mayBeInAddon } from "./end-thread.ts";
 import { restoreBuffers, withBuffers } from "./keep-buffers.ts";
 import { checkModuleFile, urlBeside } from "./module-file.ts";
 import { reviveError } from "./portable-error.ts";
 import { joinProcessEnd } from "./process-end.ts";
 import { nativeMemoryData } from "./native-memory.ts";
-import { processMemoryBytes } from "./process-memory.ts";
+import { processMemoryBytes, defaultThreadCount } from "./process-memory.ts";
 import type {
   CalledMessage,
   FromThread,
@@ -68,7 +67,7 @@ export interface Thread {
   heldBytes(): Promise<number>;
   /**
    * Ends the thread. A running task is rejected at once with `reason` or `worker-lost`. Resolves when the thread has
-   * ended, or after ten seconds if it cannot end. Such a thread does not keep the program alive.
+   * ended, or after ten seconds if it cannot end, or at once if it is retired while it works. Such a thread does not keep the program alive.
    */
   terminate(reason?: RuntimeError): Promise<void>;
 }
@@ -93,8 +92,8 @@ export interface ThreadOptions {
   /** True if the thread has the arguments and the current variables of this process, because that is the driver. */
   readonly followsProcess: boolean;
   readonly onWarning: (warning: DriverWarning) => void;
-  /** Called once, when the thread cannot run anything more. */
-  readonly onEnd: () => void;
+  /** Called once, when the thread cannot run anything more. A retired thread lives on until `exited` resolves. */
+  readonly onEnd: (exited: Promise<void> | undefined) => void;
 }
 
 /** Share of the heap for new objects. */
@@ -128,6 +127,8 @@ export function startThread(options: ThreadOptions): Thread {
   let hasValues = false;
   let batchCount = 0;
   let endedBy: RuntimeError | undefined;
+  let ending: Promise<void> | undefined;
+  const exited = guardUntilExit(worker, words, () => ending !== undefined);
 
   const settle = (id: number): Asked | undefined => {
     const settled = asked.get(id);
@@ -141,7 +142,7 @@ export function startThread(options: ThreadOptions): Thread {
     endedBy = reason;
     for (const stop of shared.values()) stop();
     for (const id of [...asked.keys()]) settle(id)?.reject(endedBy);
-    onEnd();
+    onEnd(hasAddon(words) ? exited : undefined);
   };
   const end = (why: string, cause?: unknown): void => {
     // Another thread would run out of memory, too.
@@ -170,7 +171,7 @@ export function startThread(options: ThreadOptions): Thread {
     restoreBuffers(message);
     if (message.kind === "crashed") {
       end(message.error.message, reviveError(message.error));
-      void endThread(worker, words);
+      ending ??= endThread(worker, words);
     } else if (message.kind === "note" || message.kind === "answered") asked.get(message.id)?.onNews?.(message);
     else if (message.kind === "warning") onWarning(message);
     else if (message.kind === "created") hasValues = true;
@@ -183,7 +184,7 @@ export function startThread(options: ThreadOptions): Thread {
   const terminate = async (reason?: RuntimeError): Promise<void> => {
     if (reason !== undefined) endWith(reason);
     end("it was terminated");
-    await endThread(worker, words);
+    await (ending ??= endThread(worker, words));
   };
 
   return {
@@ -192,7 +193,8 @@ export function startThread(options: ThreadOptions): Thread {
     terminate,
     hasValues: () => hasValues,
     async close() {
-      if (hasValues) {
+      // A model must not be disposed while it computes. A retired thread disposes its values itself.
+      if (hasValues && !(hasAddon(words) && asked.size > 0)) {
         // The thread's own time limit does not work while a function blocks it.
         const timer = setTimeout(() => end("it is blocked"), disposeMsMax + 500);
         const answer = await ask({ kind: "dispose", id: (batchCount += 1) }, []).catch((thrown: unknown) => ({
@@ -258,17 +260,22 @@ function openWorker(
     ...limitsOf(heapBytesMax),
   });
   worker.unref();
-  const leaveProcessEnd = joinProcessEnd(() => {
-    Atomics.store(words, endingWord, 1);
-    return Atomics.load(words, callsWord) === 0 ? "quiet" : "busy";
-  });
-  worker.once("exit", leaveProcessEnd);
   if (profile.setup.length > 0) worker.postMessage({ kind: "setup", modules: profile.setup } satisfies ToThread);
   return worker;
 }
 
+/** Keeps the end of the process from ending the thread inside a native call. Resolves when the thread has ended. */
+async function guardUntilExit(worker: Worker, words: ThreadWords, isEnding: () => boolean): Promise<void> {
+  const leaveProcessEnd = joinProcessEnd(() => {
+    Atomics.store(words, endingWord, 1);
+    return Atomics.load(words, callsWord) > 0 || mayBeInAddon(words, { isRetired: isEnding() }) ? "busy" : "quiet";
+  });
+  await new Promise((resolve) => worker.once("exit", resolve));
+  leaveProcessEnd();
+}
+
 function limitsOf(heapBytesMax: number | undefined): WorkerOptions {
-  const heapMb = (heapBytesMax ?? processMemoryBytes() / availableParallelism()) / (1024 * 1024);
+  const heapMb = (heapBytesMax ?? processMemoryBytes() / defaultThreadCount()) / (1024 * 1024);
   const maxYoungGenerationSizeMb = Math.min(youngMbMax, Math.ceil(heapMb * youngShare));
   if (heapBytesMax === undefined) return { resourceLimits: { maxYoungGenerationSizeMb } };
   return { resourceLimits: { maxYoungGenerationSizeMb, maxOldGenerationSizeMb: heapMb - maxYoungGenerationSizeMb } };

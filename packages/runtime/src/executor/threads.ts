@@ -1,4 +1,4 @@
-import { availableParallelism, tmpdir, totalmem } from "node:os";
+import { tmpdir, totalmem } from "node:os";
 import { assert, checkOptions, showValue, type OptionNames } from "@tutti/stdx";
 import type { SentFunction } from "../calls/function-table.ts";
 import { createThreadCalls } from "../calls/thread-calls.ts";
@@ -13,7 +13,7 @@ import type { AttemptOutput, Lane } from "./lane.ts";
 import { readBlock, shareBytes, shareRows, type StoredBlock } from "./stored-block.ts";
 import { createThreadPool, type ThreadPool } from "./thread-pool.ts";
 import { reviveError } from "./portable-error.ts";
-import { processMemoryBytes } from "./process-memory.ts";
+import { processMemoryBytes, defaultThreadCount, mainBytes, threadBytes } from "./process-memory.ts";
 import type { ToThread } from "./thread-messages.ts";
 import type { Thread } from "./thread.ts";
 import { poolRules } from "./option-checks.ts";
@@ -45,7 +45,7 @@ const heapBytesMin = 16 * 1024 * 1024;
 
 /** Options of {@link createThreadExecutor}. */
 export interface ThreadExecutorOptions extends StateOptions {
-  /** Number of threads, from 1 to 1024. Default: the cores of this machine. Spark: `local[N]`. */
+  /** Number of threads, from 1 to 1024. Default: one for each core, but at most one for each 64 MiB of memory beyond 128 MiB. Spark: `local[N]`. */
   readonly threadsMax?: number;
   /**
    * Memory for encoded rows between stages and for persisted rows. Other rows go to files. Sorts and groups go through
@@ -86,7 +86,7 @@ export function createCheckedThreadExecutor(
   options: ThreadExecutorOptions,
   sizeName: "threads" | "threadsMax",
 ): Executor {
-  const threadsMax = options.threadsMax ?? availableParallelism();
+  const threadsMax = options.threadsMax ?? defaultThreadCount();
   if (!Number.isSafeInteger(threadsMax) || threadsMax < 1 || threadsMax > 1024) {
     throw new RuntimeError(
       "invalid-argument",
@@ -133,10 +133,6 @@ export function createCheckedThreadExecutor(
     },
   });
 }
-
-/** Memory of the main thread, and of each other thread, before there are any rows. */
-const mainBytes = 128 * 1024 * 1024;
-const threadBytes = 64 * 1024 * 1024;
 
 /** Tasks would write thousands of small blocks with less. */
 const memoryBytesLeast = 16 * 1024 * 1024;

@@ -25,6 +25,10 @@ export function fileEntry(name: string, { bytes, mode }: FileContent): WriteEntr
   return new WriteEntry({ path: name, mode, mtime }, bytes);
 }
 
+export function folderEntry(name: string): WriteEntry {
+  return new WriteEntry({ path: `${name}/`, type: "Directory", mode: 0o755, mtime });
+}
+
 /** Both paths start at the top of the archive. */
 export function linkEntry(name: string, target: string): WriteEntry {
   const linkpath = path.posix.relative(path.posix.dirname(`/${name}`), `/${target}`) || ".";
@@ -35,9 +39,7 @@ export function* entriesOf(
   { base, folders, files, links }: Selection,
   read: (file: string) => FileContent,
 ): Generator<WriteEntry> {
-  for (const folder of [...folders].sort())
-    if (folder !== base)
-      yield new WriteEntry({ path: `${pathBelow(base, folder)}/`, type: "Directory", mode: 0o755, mtime });
+  for (const folder of [...folders].sort()) if (folder !== base) yield folderEntry(pathBelow(base, folder));
   for (const file of [...files.keys()].sort()) yield fileEntry(pathBelow(base, file), read(file));
   for (const link of [...links.keys()].sort())
     yield linkEntry(pathBelow(base, link), pathBelow(base, links.get(link)!));

@@ -1,7 +1,7 @@
 import { readdirSync, statSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import path from "node:path";
-import { showValue } from "@tutti/stdx";
+import { showValue, warnOnce } from "@tutti/stdx";
 import { create, type WriteEntry } from "tar";
 import { RuntimeError } from "../runtime-error.ts";
 import { entriesOf, fileEntry, linkEntry, readContent } from "./archive-entries.ts";
@@ -11,7 +11,7 @@ import { neededPackages, type PackageLayout } from "./needed-packages.ts";
 import { checkProject, type ProjectOptions } from "./project-options.ts";
 import { isInstalled, isOwnFile, isWithin, pathBelow, realPathOf } from "./project-paths.ts";
 import { selectFiles, type Selection } from "./select-files.ts";
-import { holdsKey, walkProject } from "./walk-project.ts";
+import { holdsKey, walkProject, isSecret } from "./walk-project.ts";
 
 const runtime = "node_modules/@tutti/runtime";
 
@@ -28,7 +28,13 @@ const runtime = "node_modules/@tutti/runtime";
 export async function packProject(file: string, options: ProjectOptions = {}): Promise<void> {
   if (typeof file !== "string")
     throw new RuntimeError("invalid-argument", `packProject: file must be a path, got ${showValue(file)}`);
-  await packSelection(file, selectForProgram(checkProject("packProject", options)));
+  const selection = selectForProgram(checkProject("packProject", options));
+  for (const secret of [...selection.modules].filter(isSecret))
+    warnOnce(
+      "TUTTI_LIKELY_MISTAKE",
+      `packProject: the archive contains ${secret}, which the program imports and which may hold secrets; to leave it out, name it in exclude`,
+    );
+  await packSelection(file, selection);
 }
 
 /** Like {@link packProject}, without the secret and ignored modules of the main module, because workers do not run it. */

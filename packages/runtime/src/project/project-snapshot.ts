@@ -10,7 +10,7 @@ import type { ModuleReference } from "../closure/graph.ts";
 import type { Logger } from "../logger.ts";
 import { RuntimeError } from "../runtime-error.ts";
 import { hasState, type ThreadState } from "../state/state-options.ts";
-import { entriesOf, readContent, type FileContent } from "./archive-entries.ts";
+import { entriesOf, readContent, type FileContent, folderEntry } from "./archive-entries.ts";
 import type { PackedProject, ProjectBundle } from "./bundle.ts";
 import { createImportGraph, isPath, noNeeds, type Needs } from "./import-graph.ts";
 import { sentFileOf } from "./module-file-of.ts";
@@ -81,7 +81,9 @@ export function createProjectSnapshot(options: CheckedProject, state: ThreadStat
         ? foldersUpFrom(process.cwd()).map((one) => path.join(one, "tsconfig.json"))
         : [path.resolve(named)];
     const tsconfig = configs.find((file) => files.has(file));
-    const tar = Buffer.concat([...createSync({}, [entriesOf(selection, read)])]);
+    // A deployment may have removed all files of a running program, and an archive without entries is invalid.
+    const top = files.size === 0 ? [folderEntry(".")] : [];
+    const tar = Buffer.concat([...createSync({}, [...top, entriesOf(selection, read)])]);
     const project: PackedProject = {
       archive: gzipSync(tar, { level: tar.length > compressedBytesMax ? 0 : 3, chunkSize: 1024 * 1024 }),
       base: pathToFileURL(path.join(base, path.sep)).href,

@@ -122,6 +122,11 @@ function isTutti(folder: string): boolean {
   );
 }
 
+/** True if the name or the content of a file suggests credentials. */
+export function isSecret(file: string): boolean {
+  return secrets.ignores(path.basename(file)) || holdsKey(file);
+}
+
 /** Keys have any name, also within the JSON of a service account. The file of `--secret-file` is recognized by its variable or name. */
 export function holdsKey(file: string): boolean {
   const stats = unlessFailing(() => statSync(file));

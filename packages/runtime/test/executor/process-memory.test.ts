@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { memoryBytesOf, processMemoryBytes } from "../../src/executor/process-memory.ts";
+import { memoryBytesOf, processMemoryBytes, defaultThreadCount } from "../../src/executor/process-memory.ts";
 
 const gib = 1024 ** 3;
 const mib = 1024 ** 2;
@@ -44,4 +44,13 @@ test.each(["/pod/app", "/pod", ""])("with cgroups of version 1, the group %j lim
 
 test("this process may have some memory", () => {
   expect(processMemoryBytes()).toBeGreaterThan(64 * mib);
+});
+
+test.each([
+  [64, 8, 1],
+  [256, 32, 2],
+  [512, 64, 6],
+  [8192, 4, 4],
+])("%i MiB on %i cores get %i threads", (mebibytes, cores, threads) => {
+  expect(defaultThreadCount(mebibytes * 2 ** 20, cores)).toBe(threads);
 });

@@ -102,3 +102,7 @@ test("unpacking writes nothing outside its folder", async () => {
   }
   expect(readdirSync(outside)).toEqual([]);
 });
+
+test("a project whose files were all deleted after the start still unpacks", async () => {
+  await expect(unpackBundle(bundleOf(writeFolder()), writeFolder())).resolves.toHaveProperty("relocation");
+});

@@ -1,7 +1,15 @@
 import { hostname } from "node:os";
 import { randomUUID } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
-import { checkOptions, linkSignals, warnLate, withValidCallback, type OptionNames } from "@tutti/stdx";
+import {
+  checkOptions,
+  linkSignals,
+  warnLate,
+  withValidCallback,
+  type OptionNames,
+  warnOnce,
+  withLogger,
+} from "@tutti/stdx";
 import { createJobEmitter } from "../../executor/job-emitter.ts";
 import { createCallLoop } from "../../calls/call-loop.ts";
 import { createSubmitter } from "../../calls/create-submitter.ts";
@@ -20,6 +28,7 @@ import type { DetachOptions } from "./driver-jobs.ts";
 import { createMasterConnection } from "./master-connection.ts";
 import { checkRunOptions } from "../../executor/option-checks.ts";
 import { createDriverProgram, programNames, type ProgramOptions } from "../wire/driver-program.ts";
+import type { EarlierJob } from "../wire/driver-messages.ts";
 
 export const driverOptionNames: OptionNames<ConnectClusterOptions> = {
   slotsMin: true,
@@ -75,7 +84,7 @@ export interface ClusterDriver extends Executor {
   attach(job: string, options?: RunOptions): Promise<JobResult>;
   /**
    * Returns the same executor, but its jobs are detached and named after `name` and their number. If a program is
-   * started again and runs the same jobs in the same order, it finds their results and continues running ones. Functions
+   * started again and runs the same jobs in the same order, it finds their results and continues running ones, with a warning. Functions
    * and inputs are not compared, so use another name after you change them. Closing the returned executor does nothing. Calls (`submit`, `map`) still end with their driver.
    *
    * ```ts no-run
@@ -201,11 +210,20 @@ export async function connectCluster(coord: string, options: ConnectClusterOptio
       let jobCount = 0;
       const executor = executorWith(async (job, run = {}) => {
         const request = `${name}/${(jobCount += 1)}`;
-        return await attach(await startDetached(job, { request, ...signalOf(run) }), run);
+        const reuses: string[] = [];
+        const onEarlier = (id: string, earlier: EarlierJob): void => void reuses.push(reuseText(name, id, earlier));
+        const id = await startDetached(job, { request, onEarlier, ...signalOf(run) });
+        for (const text of reuses) withLogger(options.logger, () => warnOnce("TUTTI_STALE_DATA", text));
+        return await attach(id, run);
       });
       return Object.assign(executor, { isDetached: true });
     },
   });
+}
+
+function reuseText(name: string, job: string, { ageMs }: EarlierJob): string {
+  const state = ageMs === undefined ? "is still running" : `ended ${Math.round(ageMs / 1000)} s ago`;
+  return `detachedAs(${JSON.stringify(name)}) reuses the result of the job ${job}, which ${state}; if the code or the input has changed, use another name`;
 }
 
 function signalOf({ signal }: RunOptions): DetachOptions {

@@ -8,7 +8,7 @@ import { joined } from "../../executor/run-job.ts";
 import { RuntimeError } from "../../runtime-error.ts";
 import type { Announcer } from "../wire/announcer.ts";
 import type { CapturedJob } from "../wire/captured-job.ts";
-import type { DriverEvent, FromDriver, JobEnd, SentJob, ToDriver } from "../wire/driver-messages.ts";
+import type { DriverEvent, FromDriver, JobEnd, SentJob, ToDriver, EarlierJob } from "../wire/driver-messages.ts";
 
 /** How long a canceled job may take to end on the cluster. */
 const cancelGraceMs = 5_000;
@@ -47,6 +47,8 @@ export interface DriverJobsParts {
 export interface DetachOptions {
   /** A name for the request. A job that was started under it before is the same job. Default: a unique name. */
   readonly request?: string;
+  /** Called if the name belongs to such a job. */
+  readonly onEarlier?: ((job: string, earlier: EarlierJob) => void) | undefined;
   readonly signal?: AbortSignal;
 }
 
@@ -60,7 +62,7 @@ interface OpenJob {
   isCanceled: boolean;
 }
 
-interface Detaching {
+interface Detaching extends Pick<DetachOptions, "onEarlier"> {
   readonly job: CapturedJob;
   readonly named: PromiseWithResolvers<string>;
 }
@@ -149,10 +151,10 @@ export function createDriverJobs(parts: DriverJobsParts): DriverJobs {
         stopGrace?.();
       }
     },
-    async detach(job, { request = `${driver}/${(idCount += 1)}`, signal }) {
+    async detach(job, { request = `${driver}/${(idCount += 1)}`, signal, onEarlier }) {
       checkOpen(job.graph.name);
       signal?.throwIfAborted();
-      const one: Detaching = { job, named: Promise.withResolvers() };
+      const one: Detaching = { job, onEarlier, named: Promise.withResolvers() };
       const leave = (): void => one.named.reject(signal?.reason);
       signal?.addEventListener("abort", leave, { once: true });
       detaching.set(request, one);
@@ -196,6 +198,7 @@ export function createDriverJobs(parts: DriverJobsParts): DriverJobs {
           finish(message.request, message.end);
           break;
         case "detached":
+          if ("earlier" in message) detaching.get(message.request)?.onEarlier?.(message.job, message.earlier);
           if ("job" in message) detaching.get(message.request)?.named.resolve(message.job);
           else detaching.get(message.request)?.named.reject(reviveError(message.error));
           break;

@@ -99,7 +99,11 @@ class Detached implements DetachedJobs {
   async submit(connection: DriverConnection, request: string, sent: SentJob): Promise<void> {
     const { log, blobs, newJob } = this.#parts;
     const known = [...log.state.jobs.values()].find((one) => one.request === request);
-    if (known?.body?.shape === shapeOf(sent.graph)) return connection.tellDetached(request, { job: known.job });
+    if (known?.body?.shape === shapeOf(sent.graph)) {
+      const ageMs = known.end && Math.max(0, this.#parts.clock.wallMs() - known.end.atMs);
+      const isEarlier = ageMs !== undefined || known.driver !== connection.driver;
+      return connection.tellDetached(request, { job: known.job, ...(isEarlier && { earlier: { ageMs } }) });
+    }
     if (known !== undefined) return connection.tellDetached(request, { error: portError(anotherJob(known, sent)) });
     // The driver has asked again over another link, and the answer will find it there.
     if (this.#starting.has(request)) return;

@@ -77,7 +77,13 @@ export type ToDriver =
   | { readonly kind: "answer"; readonly id: string; readonly report: MasterReport };
 
 /** The name of a detached job, or the reason why it could not start. */
-export type DetachAnswer = { readonly job: string } | { readonly error: PortableError };
+export type DetachAnswer = { readonly job: string; readonly earlier?: EarlierJob } | { readonly error: PortableError };
+
+/** A detached job that an earlier request with the same name has started. */
+export interface EarlierJob {
+  /** Time since its end. undefined: it is running. */
+  readonly ageMs: number | undefined;
+}
 
 export type JobEnd =
   | {

@@ -1,4 +1,3 @@
-import { availableParallelism } from "node:os";
 import {
   checkOptions,
   isLoopback,
@@ -18,7 +17,7 @@ import {
 } from "../wire/cluster-link.ts";
 import { withParsedAddresses } from "../wire/address-options.ts";
 import { type CoordOptions, sessionNames } from "../coordination/coord-place.ts";
-import { processMemoryBytes } from "../../executor/process-memory.ts";
+import { processMemoryBytes, defaultThreadCount } from "../../executor/process-memory.ts";
 import type { BlockCodec } from "../../executor/stored-block.ts";
 import { RuntimeError } from "../../runtime-error.ts";
 
@@ -69,7 +68,7 @@ export type WorkerPlace = { readonly master: ClusterAddress } | CoordOptions;
 
 /** Resources that a worker offers, and its address. */
 export interface WorkerSettings extends ClusterSecurity {
-  /** Number of tasks that run at once. Default: the cores of this machine. */
+  /** Number of tasks that run at once. Default: one for each core, as far as they fit into memory. */
   readonly slotCount?: number;
   /**
    * Address on which other workers fetch blocks from this one. Default: a free port on 127.0.0.1; with a secret, on the
@@ -142,7 +141,7 @@ export function checkWorkerOptions(options: WorkerOptions): WorkerOptions {
 type WorkerLimits = Required<Pick<WorkerSettings, "slotCount" | "workBytesMax" | "heapBytesMax" | "memoryBytesMax">>;
 
 export function limitsOf(options: WorkerSettings): WorkerLimits {
-  const slotCount = options.slotCount ?? availableParallelism();
+  const slotCount = options.slotCount ?? defaultThreadCount();
   const processBytes = processMemoryBytes();
   const workBytesMax = options.workBytesMax ?? Math.floor(processBytes / 8 / slotCount);
   const memoryBytesMax = options.memoryBytesMax ?? Math.floor((processBytes * 4) / 5);

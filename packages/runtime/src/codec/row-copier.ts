@@ -1,0 +1,134 @@
+import { types } from "node:util";
+import { arePlainTuples, columnDepthMax, recordKeysMax, tupleLengthMax } from "./rows-codec.ts";
+
+/** Rows are copied this many at a time, so that most copies die young. */
+const chunkRows = 2048;
+
+/** A row with more objects may reach the same ones on very many paths. */
+const treeObjectsMax = 256;
+
+/**
+ * Yields copies of the rows of a block, which a function in this thread may change as it may on another one. Values that cannot be sent
+ * to a thread, such as instances of classes and functions, are not copied.
+ * @internal
+ */
+export function* copyRows(rows: readonly unknown[]): Generator<readonly unknown[]> {
+  const copier = new RowCopier();
+  const isPlain = arePlainTuples(rows);
+  for (let first = 0; first < rows.length; first += chunkRows) {
+    const chunk = rows.slice(first, first + chunkRows);
+    for (let index = chunk.findIndex(isObject); index >= 0 && index < chunk.length; index += 1) {
+      const row = chunk[index];
+      if (isObject(row)) chunk[index] = copier.copyRow(row, isPlain);
+    }
+    yield chunk;
+  }
+}
+
+/** Copies the arguments of a call, except for the buffers that it moves. */
+export function copyArguments(args: readonly unknown[], moved: readonly unknown[]): readonly unknown[] {
+  if (!args.some(isObject)) return args;
+  const copier = new RowCopier();
+  return args.map((arg) => (moved.includes(ArrayBuffer.isView(arg) ? arg.buffer : arg) ? arg : copier.copyGraph(arg)));
+}
+
+function isObject(value: unknown): value is object {
+  return typeof value === "object" && value !== null;
+}
+
+/** As in the codec, each row gets its own small arrays and records, and the rows of a block share the copy of a larger part. */
+class RowCopier {
+  readonly #copies: Map<object, object> = new Map();
+  /** Negative: the current row is too large or too deep for a tree, and may have a cycle. */
+  #objectsLeft: number = 0;
+
+  copyRow(row: object, isPlainTuple: boolean): unknown {
+    this.#objectsLeft = treeObjectsMax;
+    const copy = isPlainTuple && Array.isArray(row) ? this.#copyTuple(row, 0) : this.#copyTree(row, 0);
+    return this.#objectsLeft < 0 || (this.#copies.size > 0 && this.#copies.has(row)) ? this.copyGraph(row) : copy;
+  }
+
+  #copyTree(value: object, depth: number): unknown {
+    this.#objectsLeft = depth > columnDepthMax ? -1 : this.#objectsLeft - 1;
+    if (this.#objectsLeft < 0 || types.isProxy(value)) return value;
+    if (this.#copies.size > 0 && this.#copies.has(value)) return this.#copies.get(value);
+    const prototype: unknown = Object.getPrototypeOf(value);
+    if (prototype === Object.prototype) return this.#copyRecord(value, depth);
+    if (prototype === Date.prototype) return new Date((value as Date).getTime());
+    const length = prototype === Array.prototype ? (value as unknown[]).length : Infinity;
+    const isTuple = length <= tupleLengthMax && Object.values(value).length === length;
+    return isTuple ? this.#copyTuple(value as unknown[], depth) : this.copyGraph(value);
+  }
+
+  #copyTuple(tuple: readonly unknown[], depth: number): unknown {
+    const copy = tuple.slice();
+    for (let index = 0; index < copy.length; index += 1) {
+      const part = copy[index];
+      if (isObject(part)) copy[index] = this.#copyTree(part, depth + 1);
+    }
+    return copy;
+  }
+
+  #copyRecord(record: object, depth: number): unknown {
+    const copy: Record<string, unknown> = { ...record };
+    let keyCount = 0;
+    for (const key in copy) {
+      keyCount += 1;
+      const part = copy[key];
+      if (isObject(part)) copy[key] = this.#copyTree(part, depth + 1);
+    }
+    return keyCount <= recordKeysMax && keyCount === Object.getOwnPropertyNames(record).length
+      ? copy
+      : this.copyGraph(record);
+  }
+
+  /** Keeps cycles and shared parts. It has no recursion, because a linked list may be deeper than the stack. */
+  copyGraph(root: unknown): unknown {
+    const unfilled: object[] = [];
+    const copyOf = (value: unknown): unknown => {
+      if (!isObject(value)) return value;
+      if (this.#copies.has(value)) return this.#copies.get(value);
+      const copy = startCopy(value);
+      if (copy === undefined) return value;
+      this.#copies.set(value, copy);
+      if (!ArrayBuffer.isView(value)) unfilled.push(value);
+      return copy;
+    };
+    const copy = copyOf(root);
+    for (let value; (value = unfilled.pop()) !== undefined;) fillCopy(this.#copies.get(value)!, value, copyOf);
+    return copy;
+  }
+}
+
+const typedArrayPrototype: unknown = Object.getPrototypeOf(Uint8Array.prototype);
+
+/** Returns a copy without the objects inside. undefined: the value is not copied. */
+function startCopy(value: object): object | undefined {
+  if (types.isProxy(value)) return undefined;
+  const prototype = Object.getPrototypeOf(value) as object | null;
+  if (prototype === Object.prototype || prototype === null) return Object.create(prototype) as object;
+  if (prototype === Array.prototype) return (value as unknown[]).slice();
+  if (prototype === Map.prototype) return new Map();
+  if (prototype === Set.prototype) return new Set();
+  if (prototype === Date.prototype || prototype === ArrayBuffer.prototype) return structuredClone(value);
+  if (!ArrayBuffer.isView(value) || value.buffer instanceof SharedArrayBuffer) return undefined;
+  if (prototype === Buffer.prototype) return Buffer.from(value as Buffer);
+  if (prototype === DataView.prototype) return structuredClone(value);
+  return Object.getPrototypeOf(prototype) === typedArrayPrototype ? (value as Uint8Array).slice() : undefined;
+}
+
+function fillCopy(copy: object, value: object, copyOf: (part: unknown) => unknown): void {
+  if (Array.isArray(copy) && Object.values(value).length === copy.length) {
+    for (let index = 0; index < copy.length; index += 1) if (isObject(copy[index])) copy[index] = copyOf(copy[index]);
+    return;
+  }
+  if (copy instanceof Map) for (const [key, part] of value as typeof copy) copy.set(copyOf(key), copyOf(part));
+  if (copy instanceof Set) for (const part of value as typeof copy) copy.add(copyOf(part));
+  for (const key of Reflect.ownKeys(value)) {
+    const property = Object.getOwnPropertyDescriptor(value, key)!;
+    const content = "value" in property && { value: copyOf(property.value), writable: true };
+    if (content && property.enumerable && key !== "__proto__") Reflect.set(copy, key, content.value);
+    // This leaves the length of an array as it is.
+    else Reflect.defineProperty(copy, key, { ...property, ...content, configurable: true });
+  }
+}
