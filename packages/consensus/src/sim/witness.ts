@@ -51,7 +51,10 @@ export class Digests {
     const known = this.#answers.get(position) ?? digest;
     this.#answers.set(position, digest);
     const at = formatZxid(position);
-    assert(known === digest, `every replica answers alike at ${at}: apply depends on state and arguments alone`);
+    assert(
+      known === digest,
+      `replicas returned different results at ${at}: apply must depend on state and arguments alone, and restore must bring back the whole state`,
+    );
   }
 
   reached(node: NodeId, position: Zxid, digest: string): void {
