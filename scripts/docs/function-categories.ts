@@ -14,7 +14,7 @@ export const functionCategories: readonly FunctionCategory[] = [
   { title: "JSON and variants", page: "json", files: ["json-functions"] },
   { title: "Numbers", page: "numbers", files: ["math-functions"] },
   { title: "Dates and times", page: "dates", files: ["date-functions", "time-windows"] },
-  { title: "Arrays, maps and structs", page: "collections", files: ["collection-functions"] },
+  { title: "Arrays, maps and structs", page: "collections", files: ["collection-functions", "vector-functions"] },
   { title: "Aggregates", page: "aggregates", files: ["aggregate-functions"] },
   { title: "Statistics and windows", page: "statistics", files: ["group-functions"] },
   { title: "Functions in JavaScript", page: "javascript", files: ["udf", "js-aggregate"] },

@@ -47,13 +47,14 @@ const parts = {
     for (const one of packages) await tally.check(`${one.manifest.name} alone`, () => checkAlone(one));
   },
 
-  /** The declarations that a user's library emits are valid. */
+  /** The declarations that a user's library emits are valid, and typed frames compose. */
   declarations(): void {
     const project = createProject(doctestPackages());
     const files = packages.flatMap((one) => writeLibrary(project, one));
     compile(project, files, { noEmit: false, declaration: true, outDir: "out" });
     const emitted = files.map((file) => `out/${file.replace(/ts$/, "d.ts")}`);
-    compile(project, emitted, { skipLibCheck: false });
+    project.write("composed-types.ts", readFileSync(path.join(import.meta.dirname, "composed-types.ts"), "utf8"));
+    compile(project, [...emitted, "composed-types.ts"], { skipLibCheck: false });
   },
 
   async jobs(): Promise<void> {

@@ -1,10 +1,10 @@
 /**
  * The engine that is built in. No other file imports `duckdb/`, so that another engine can take its place. Loads it when it
- * is first needed, because it is large.
+ * is first needed, because it is large. Tasks import it within `runNative`, so that it does not count as an addon of the user.
  *
  * @module
  */
-import type { TaskContext } from "@tutti/runtime";
+import { runNative, type TaskContext } from "@tutti/runtime";
 import type { FrameEngineOptions } from "./duckdb/stages/engine-options.ts";
 import type { ParquetRange } from "./duckdb/scan/parquet-rows.ts";
 import type { SplitTask, SplitWork } from "./duckdb/stages/split-work.ts";
@@ -32,7 +32,7 @@ export async function planParquetRanges(
     readonly signal: AbortSignal | undefined;
   },
 ): Promise<readonly ParquetRange[]> {
-  const rows = await import("./duckdb/scan/parquet-rows.ts");
+  const rows = await runNative(() => import("./duckdb/scan/parquet-rows.ts"));
   return await rows.planParquetRanges(pattern, options);
 }
 
@@ -41,13 +41,13 @@ export async function* readParquetRows(
   range: ParquetRange,
   task: Omit<SplitTask, "blocks">,
 ): AsyncGenerator<readonly unknown[]> {
-  const rows = await import("./duckdb/scan/parquet-rows.ts");
+  const rows = await runNative(() => import("./duckdb/scan/parquet-rows.ts"));
   yield* rows.readParquetRows(range, task);
 }
 
 /** Reads a part of a frame with the columns of `schema`. `work` comes from the engine's own `split`. */
 export async function* readSplitWork(work: unknown, schema: Schema, task: SplitTask): AsyncGenerator<ColumnBatch> {
-  const { readFrameSplit } = await import("./duckdb/stages/read-frame-split.ts");
+  const { readFrameSplit } = await runNative(() => import("./duckdb/stages/read-frame-split.ts"));
   yield* readFrameSplit(work as SplitWork, schema, task);
 }
 

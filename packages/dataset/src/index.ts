@@ -43,7 +43,7 @@ export type {
   ShowOptions,
 } from "./frame/data-frame.ts";
 export type { Column } from "./frame/columns/column.ts";
-export type { Literal, Row, RowOf, Shape } from "./frame/columns/column-types.ts";
+export type { InputRow, Literal, Row, RowOf, Shape } from "./frame/columns/column-types.ts";
 export type { Gaps } from "./frame/statistics/gaps.ts";
 export type { StateColumns, StateGroup, StateUpdate, UpdateState } from "./frame/computed/keyed-state.ts";
 export type { GroupedFrame, OpenPivotedFrame, PivotedFrame } from "./frame/groups/grouped-frame.ts";
@@ -429,7 +429,14 @@ export {
   zipWith,
   mapZipWith,
 } from "./frame/functions/special-functions.ts";
-export type { AsyncCall, MapAsyncOptions, MapBatchesAsyncOptions } from "./frame/computed/map-async.ts";
+export type {
+  AsyncCall,
+  AsyncProgress,
+  MapAsyncOptions,
+  MapBatchesAsyncOptions,
+  MapBatchesOptions,
+} from "./frame/computed/map-async.ts";
+export { vectorCosineSimilarity, vectorInnerProduct, vectorL2Distance } from "./frame/functions/vector-functions.ts";
 
 export type { ArrowInput } from "./frame/formats/arrow/arrow-input.ts";
 export type { UdfRegistration } from "./frame/session/frame-source.ts";

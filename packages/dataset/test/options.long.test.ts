@@ -132,6 +132,7 @@ function frameCalls(): Calls {
     }),
     "DataFrame.show": (unknown) => frame.show({ print: nothing, ...unknown }),
     "DataFrame.mapAsync": (unknown) => frame.mapAsync(() => ({ n: 1 }), struct({ n: t.int }), unknown),
+    "DataFrame.mapBatches": (unknown) => frame.mapBatches(() => [], struct({ n: t.int }), unknown),
     "DataFrame.mapBatchesAsync": (unknown) => frame.mapBatchesAsync(async () => [], struct({ n: t.int }), unknown),
     "DataFrame.writeTo": (unknown) => runStream(unknown),
     ...methodsOf(

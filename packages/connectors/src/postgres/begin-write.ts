@@ -95,6 +95,7 @@ async function planWrite(
   const { stream, mode } = job;
   if (stream !== undefined && isBatchWritten(stream.batch, (await lastBatchOf(session, place, stream.queryId)) ?? -1))
     return undefined;
+  await checkPrivilege(session, { ...place, relation });
   // An upsert that has only its key changes no existing row.
   const updatesRows = key.length > 0 && columns.some(({ field }) => !key.includes(field.name));
   const changesRows = relation !== undefined && (mode === "overwrite" || updatesRows);
@@ -109,6 +110,16 @@ async function planWrite(
     key,
     changedOids,
   };
+}
+
+/** Throws the server's own error if the role can neither insert into the table nor create it, before any row is computed. */
+async function checkPrivilege({ query }: Session, { relation, target }: Target): Promise<void> {
+  if (relation !== undefined) {
+    if (!relation.isInsertable) await query(`EXPLAIN INSERT INTO ${target} DEFAULT VALUES`);
+    return;
+  }
+  const allowed = await query("SELECT WHERE has_schema_privilege((parse_ident($1))[1], 'CREATE')", [target]);
+  if (allowed.rowCount === 0) await query(`CREATE TABLE ${target} (); ROLLBACK`);
 }
 
 async function currentSchema({ query }: Session, name: string): Promise<string> {

@@ -13,6 +13,8 @@ export interface Relation {
   readonly kind: string;
   /** False if the role may read only some columns, or none. It then cannot read system columns either. */
   readonly isReadable: boolean;
+  /** False if the role may insert into no column. */
+  readonly isInsertable: boolean;
   /** False if `COPY FROM` would fail, or would ignore a rule. */
   readonly acceptsCopy: boolean;
 }
@@ -24,6 +26,7 @@ export async function findRelation(
 ): Promise<Relation | undefined> {
   const { rows } = await query<Omit<Relation, "sql"> & { name: string }>(
     `SELECT c.oid, n.nspname AS schema, c.relname AS name, c.relkind AS kind, has_table_privilege(c.oid, 'SELECT') AS "isReadable",
+      has_any_column_privilege(c.oid, 'INSERT') AS "isInsertable",
      c.relkind IN ('r', 'p') AND NOT c.relhasrules AND NOT row_security_active(c.oid) AS "acceptsCopy"
      FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace WHERE c.oid = coalesce(to_regclass($1), to_regclass($2))`,
     [parts, foldedParts].map((names) => names.map(quoted).join(".")),

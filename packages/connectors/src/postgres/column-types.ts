@@ -112,6 +112,13 @@ export function csvValueSql(sql: string, type: ServerType, position: number): st
 
 /** Returns the declared type if the server must convert a column to it, because the default type is missing or may not hold a value. */
 export function convertedTypeOf(type: ServerType, declared: DataType): DataType | undefined {
+  // The server prints a vector as a JSON array, which is the form of arrays in a `CsvBatch`.
+  if (isVector(type) && declared.kind === "array")
+    return {
+      kind: "array",
+      element: { kind: declared.element.kind === "double" ? "double" : "float" },
+      containsNull: true,
+    };
   if (dataTypeOf(type) === undefined) return declared.kind === "string" ? declared : undefined;
   return isWideNumeric(type) && ["string", "float", "double", "decimal"].includes(declared.kind) ? declared : undefined;
 }
@@ -119,6 +126,11 @@ export function convertedTypeOf(type: ServerType, declared: DataType): DataType 
 /** Like {@link csvValueSql} for a result of {@link convertedTypeOf}. */
 export function convertedValueSql(sql: string, type: DataType): string {
   return type.kind === "decimal" ? `${sql}::numeric(${type.precision}, ${type.scale})` : sql;
+}
+
+/** True for the dense vectors of the extension pgvector. */
+export function isVector({ name }: ServerType): boolean {
+  return name === "vector" || name === "halfvec";
 }
 
 /** True for a `numeric` whose limits no decimal has. */

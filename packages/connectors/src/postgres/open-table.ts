@@ -12,7 +12,7 @@ import {
 import { warnOnce } from "@tutti/stdx";
 import { taskFunction } from "../shared/task-function.ts";
 import { columnsOf, columnsOfRelation, findRelation, type Relation, type ServerColumn } from "./catalog.ts";
-import { convertedTypeOf, convertedValueSql, csvValueSql, dataTypeOf } from "./column-types.ts";
+import { convertedTypeOf, convertedValueSql, csvValueSql, dataTypeOf, isVector } from "./column-types.ts";
 import { explain, hasVolatileOutput } from "./explain.ts";
 import { filterSql } from "./filter-sql.ts";
 import type { CheckedOptions } from "./postgres-options.ts";
@@ -150,7 +150,8 @@ function itemOf({ name }: Field, position: number, { input, options }: ScanScope
   const column = input.columns.find((one) => one.name === name);
   if (column !== undefined && dataTypeOf(column.type) !== undefined)
     return csvValueSql(quoted(name), column.type, position);
-  const remedy = `drop it, declare it as a string with read.schema, or read a query with ${quoted(name)}::text`;
+  const declared = column !== undefined && isVector(column.type) ? "t.array(t.float)" : "a string";
+  const remedy = `drop it, declare it as ${declared} with read.schema, or read a query with ${quoted(name)}::text`;
   const what = `column ${JSON.stringify(name)} of ${options.name} has the type ${column?.type.sql}, which frames lack; ${remedy}`;
   throw new DatasetError("unsupported-type", what);
 }

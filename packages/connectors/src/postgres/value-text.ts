@@ -1,3 +1,4 @@
+import { isTypedArray } from "node:util/types";
 import { DatasetError, timestamp, type DataType, type Interval, type Timestamp } from "@tutti/dataset";
 import { showValue } from "@tutti/stdx";
 
@@ -49,6 +50,7 @@ export function parameterText(value: unknown): string | null {
   if (value === null) return null;
   if (Array.isArray(value)) return arrayText(value.map(parameterText));
   if (value instanceof Uint8Array) return valueText(value, { kind: "binary" });
+  if (isTypedArray(value)) return parameterText([...value]);
   if (value instanceof Date) return valueText(timestamp(value), { kind: "timestamp" });
   if (typeof value === "object" && "epochMicros" in value) return valueText(value, { kind: "timestamp" });
   const isPlain = ["string", "number", "bigint", "boolean"].includes(typeof value);

@@ -1,6 +1,6 @@
 import type { DataType, Field } from "@tutti/dataset";
 import type { ServerColumn } from "./catalog.ts";
-import { createdTypeOf, dataTypeOf, isWideNumeric, type ServerType } from "./column-types.ts";
+import { createdTypeOf, dataTypeOf, isWideNumeric, type ServerType, isVector } from "./column-types.ts";
 import { quoted } from "./sql-names.ts";
 
 /** The way from a column of a frame to one of a table. */
@@ -26,6 +26,13 @@ export function writtenColumn(given: DataType, { name, type, generated }: Server
   const value = isArray && given.kind === "array" ? given.element : given;
   if (/^jsonb?$/.test(scalar.name) && value.kind !== "string" && (!isArray || given.kind === "array"))
     return { ...column, field: { name, type: given, nullable: true }, json: isArray ? "elements" : "value" };
+  // pgvector reads a JSON array, and rounds its numbers to the precision of the column.
+  if (isVector(type) && given.kind === "array" && numberKinds.has(given.element.kind))
+    return {
+      ...column,
+      field: { name, type: { kind: "array", element: { kind: "double" }, containsNull: false }, nullable: true },
+      json: "value",
+    };
   const sent = sentTypeOf(given, type);
   const isText = (one: DataType): boolean => (one.kind === "array" ? isText(one.element) : one.kind === "string");
   const loss = lossesOf(isArray ? "tutti_item" : quoted(name), scalar, isText(sent)).join(" OR ") || undefined;

@@ -21,8 +21,7 @@ export interface TestPostgres {
   readonly close: () => Promise<void>;
 }
 
-export async function startPostgres(): Promise<TestPostgres> {
-  const bin = fetchFromConda("postgresql", "18");
+export async function startPostgres(bin: string = fetchFromConda("postgresql", "18")): Promise<TestPostgres> {
   const directory = mkdtempSync(path.join(tmpdir(), "tutti-postgres-"));
   const [port = 0] = await freePorts(1);
   const password = "s3cret/p@ss w%rd";

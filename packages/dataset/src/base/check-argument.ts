@@ -70,7 +70,7 @@ export function checkFunction(
   if (!mayBeAsync && Object.prototype.toString.call(fn) === "[object AsyncFunction]") {
     throw new DatasetError(
       "invalid-argument",
-      `${operation}: the function must not be async, because its result is not awaited`,
+      `${operation}: the function must not be async, because its result is not awaited; mapPartitions of RDDs, and mapBatches and mapAsync of frames await theirs`,
     );
   }
 }

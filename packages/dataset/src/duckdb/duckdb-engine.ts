@@ -46,10 +46,13 @@ import { openTables, parallelismOf, type OpenedQuery, type TableTools } from "./
 import { removeStagedFiles } from "./tables/stage-files.ts";
 import { stagingOf } from "./tables/stage-rows.ts";
 import { fromEngineType } from "./values/engine-type.ts";
+import { checkSave } from "./write/check-save.ts";
 
 /** Runs the frames of one context on DuckDB. */
 export class DuckDbEngine implements FrameEngine {
   readonly rowStore: RowStore;
+  readonly checkSave: typeof checkSave = checkSave;
+  readonly checkStage: typeof stagingOf = stagingOf;
   readonly #sqlReadsFiles: boolean;
   readonly #connections: ContextConnections;
   readonly #host: EngineHost;

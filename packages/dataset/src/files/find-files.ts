@@ -150,7 +150,10 @@ async function searchOnce(
   if (!isRaw) await checkLogs(selection, root);
   warnOfMatches(pattern, selection, nameOf);
   if (glob !== undefined && selection.files.length + selection.skipped.length === 0) {
-    throw new DatasetError("not-found", `${pattern} does not exist, and matches no files`);
+    throw new DatasetError(
+      "not-found",
+      `${pattern} does not exist, and matches no files${/(?:^|\/)[_.][^/]*[*?]/.test(pattern) ? "; wildcards skip names that start with _ or a dot" : ""}`,
+    );
   }
   const names = selection.files.map(({ name }) => pathIn(root, name));
   // An append may have ended or begun during the listing, so its marker counts in that listing and in a new one.

@@ -1,3 +1,4 @@
+import { isAsyncFunction } from "node:util/types";
 import type { AnyFunction } from "@tutti/runtime";
 import { linkSignals } from "@tutti/stdx";
 import { routeWarnings } from "../base/context-warnings.ts";
@@ -28,6 +29,9 @@ import {
   type AsyncStep,
   type MapAsyncOptions,
   type MapBatchesAsyncOptions,
+  taskStep,
+  type BatchesStep,
+  type MapBatchesOptions,
 } from "./computed/map-async.ts";
 import { computedPlan } from "./computed/computed-rows.ts";
 import { createGroupedFrame, type GroupedHandle } from "./groups/grouped-frame-handle.ts";
@@ -39,6 +43,7 @@ import { checkUnionOptions, checkUnpivotNames, type UnionOptions, type UnpivotNa
 import { sparkReadings } from "./sql/default-dialect.ts";
 import { withClosedComment } from "./sql/engine-tokens.ts";
 import { sparkFilter, sparkSelect } from "./sql/spark-sql-clauses.ts";
+import { checkRdd } from "../rdd/rdd-handle.ts";
 
 const dayMs = 86_400_000;
 
@@ -345,11 +350,24 @@ class FrameHandle extends FrameActions implements Methods {
     return layout === undefined ? this.rows("rows") : withLayout(this.rows("rows"), layout);
   }
 
-  mapBatches(fn: AnyFunction, struct: Struct<unknown>): FrameHandle {
-    checkFunction("mapBatches", fn);
-    const made = frameOfRdd(this.session, this.rows("batches").flatMap(fn as () => Iterable<unknown>), struct);
-    const compute = (input: PlanNode): PlanNode => new FrameHandle(this.session, input).mapBatches(fn, struct).plan;
-    computedPlan(made.plan, { kind: "batches", input: this.plan, step: fn, compute });
+  mapBatches(fn: AnyFunction, struct: Struct<unknown>, options?: MapBatchesOptions): FrameHandle {
+    checkFunction("mapBatches", fn, { mayBeAsync: true });
+    return this.#withBatches(taskStep(fn, options), struct);
+  }
+
+  #withBatches(step: BatchesStep, struct: Struct<unknown>): FrameHandle {
+    const { fn, batchSize } = step;
+    const { host } = this.session;
+    // Released programs, which have neither, rely on the order of the rows. Spark applies `repartition` itself.
+    const followsLayout = (batchSize !== undefined || isAsyncFunction(fn)) && host.isOnSpark !== true;
+    const { lineage } = checkRdd("mapBatches", followsLayout ? this.rdd : this.rows("rows"));
+    const made = frameOfRdd(
+      this.session,
+      host.createRdd({ kind: "mapBatches", input: lineage, fn, batchSize }),
+      struct,
+    );
+    const compute = (input: PlanNode): PlanNode => new FrameHandle(this.session, input).#withBatches(step, struct).plan;
+    computedPlan(made.plan, { kind: "batches", input: this.plan, step, compute });
     return made;
   }
 

@@ -12,6 +12,10 @@ import type {
   Shape,
   Valued,
   ValueIn,
+  AnyShape,
+  Constraint,
+  ValueAt,
+  IsUndeclared,
 } from "./columns/column-types.ts";
 import type { Gaps } from "./statistics/gaps.ts";
 import type { OrderKey } from "./columns/order-key.ts";
@@ -96,9 +100,13 @@ export interface ExplainOptions extends QueryOptions {
 }
 
 /** Columns of a frame by name, for use in expressions. */
-export type Columns<S> = string extends keyof S
-  ? { readonly [name: string]: Column<never> }
-  : { readonly [K in keyof S & string]: Column<S[K], K> };
+export type Columns<S> = ColumnsWithin<S, Constraint<S>>;
+
+type ColumnsWithin<S, C> = C extends unknown ? KnownColumns<unknown extends C ? S : C> : never;
+type KnownColumns<S> =
+  IsUndeclared<S> extends true
+    ? { readonly [name: string]: Column<never> }
+    : { readonly [K in keyof S & string]: Column<S[K], K> };
 
 /** A column of a frame: its name, or an expression. */
 export type Item<S> = (keyof S & string) | Named<unknown, string> | ((c: Columns<S>) => Named<unknown, string>);
@@ -111,7 +119,7 @@ type ItemName<S, E> = E extends keyof S & string
       ? N
       : never;
 type ItemValue<S, E> = E extends keyof S
-  ? S[E]
+  ? ValueAt<S, E>
   : E extends Valued<infer V>
     ? Unknown<V>
     : E extends (c: never) => Valued<infer V>
@@ -120,7 +128,12 @@ type ItemValue<S, E> = E extends keyof S
 export type Unknown<V> = [V] extends [never] ? unknown : V;
 
 /** Columns of a selection. */
-export type Selected<S, A extends readonly unknown[]> = Flat<{ [E in A[number] as ItemName<S, E>]: ItemValue<S, E> }>;
+export type Selected<S, A extends readonly unknown[]> = SelectedWithin<S, A, Constraint<S>>;
+
+type SelectedWithin<S, A extends readonly unknown[], C> = C extends unknown
+  ? KnownSelected<unknown extends C ? S : C, A>
+  : never;
+type KnownSelected<S, A extends readonly unknown[]> = Flat<{ [E in A[number] as ItemName<S, E>]: ItemValue<S, E> }>;
 
 /** Expressions by the names of the new columns. */
 export type NamedColumns = { readonly [name: string]: Valued<unknown> };
@@ -145,7 +158,18 @@ export type Suffixes = readonly [left: string, right: string];
 type Suffixed<S, C, X extends string> = { readonly [K in keyof S as K extends C & string ? `${K}${X}` : K]: S[K] };
 
 /** Columns of a join in which both sides may have the names `C`. Aliases give them names that the compiler does not know. */
-export type JoinedWith<
+export type JoinedWith<L, R, K extends PropertyKey, H extends JoinHow, X extends Suffixes> = [
+  H,
+  IsUndeclared<R>,
+] extends ["semi" | "anti", false]
+  ? L
+  : JoinedWithin<L, R, K, H, X, Constraint<L>>;
+
+type JoinedWithin<L, R, K extends PropertyKey, H extends JoinHow, X extends Suffixes, B> = B extends unknown
+  ? KnownJoin<unknown extends B ? L : B, R, K, H, X> & {}
+  : never;
+
+type KnownJoin<
   L,
   R,
   K extends PropertyKey,
@@ -178,7 +202,10 @@ export type Joined<L, R, K extends PropertyKey, H extends JoinHow> = string exte
     >;
 
 /** Names that both sides have, with comparable types. */
-export type JoinKey<L, R> = string extends keyof L | keyof R
+export type JoinKey<L, R> = KnownKey<L, R> | (keyof KeysWithin<Constraint<L>, R> & string);
+
+type KeysWithin<B, R> = B extends unknown ? Record<unknown extends B ? never : KnownKey<B, R>, true> : never;
+type KnownKey<L, R> = string extends keyof L | keyof R
   ? string
   : {
       [K in keyof L & keyof R & string]: [KeyKind<L[K]>] extends [KeyKind<R[K]>]
@@ -231,9 +258,12 @@ export type SortItem<S> = (keyof S & string) | OrderKey | Named<unknown, string>
  * await tutti.close();
  * ```
  */
-export interface DataFrame<S extends Shape = Row>
+export interface DataFrame<
+  /** @ts-ignore A frame is immutable, and so covariant. The compiler cannot verify that through conditional types. */
+  out S extends Shape = AnyShape,
+>
   extends AnyFrame, FrameTransformations<S>, FrameResults<S>, AsyncIterable<RowOf<S>> {
-  readonly [shapeType]: (shape: S) => S;
+  readonly [shapeType]: S;
 
   /**
    * Drops, fills or replaces NULL and NaN.
@@ -334,5 +364,5 @@ export interface DataFrame<S extends Shape = Row>
    * await sales.filter((c) => c.qty.eq(most)).collect();
    * // => [{ city: "Oslo", qty: 5 }]
    */
-  asScalar(): Column<S[keyof S] | null>;
+  asScalar(): Column<ValueAt<S, keyof S> | null>;
 }

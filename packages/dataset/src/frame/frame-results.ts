@@ -1,10 +1,10 @@
 import type * as Arrow from "apache-arrow";
 import type { Rdd } from "../rdd/rdd.ts";
 import type { Schema } from "../plan/data-type.ts";
-import type { JsonOf, Plain, RowOf, Shape } from "./columns/column-types.ts";
+import type { JsonOf, Plain, RowOf, Shape, InputRow, ValueAt } from "./columns/column-types.ts";
 import type { FrameSource } from "./session/frame-source.ts";
 import type { FrameWriter } from "./io/frame-writer.ts";
-import type { AsyncCall, MapAsyncOptions, MapBatchesAsyncOptions } from "./computed/map-async.ts";
+import type { AsyncCall, MapAsyncOptions, MapBatchesAsyncOptions, MapBatchesOptions } from "./computed/map-async.ts";
 import type { Struct } from "./columns/schema.ts";
 import type {
   QueryOptions,
@@ -164,7 +164,7 @@ export interface FrameResults<S extends Shape> {
    * @example
    * Array.from((await sales.toColumns()).qty); // => [1, 3, 5]
    */
-  toColumns(options?: QueryOptions): Promise<{ readonly [K in keyof S]: ArrayLike<Plain<S[K]>> }>;
+  toColumns(options?: QueryOptions): Promise<{ readonly [K in keyof S]: ArrayLike<Plain<ValueAt<S, K>>> }>;
   /**
    * Like `collect`, with plain JSON values, for HTTP responses and chart libraries. A 64-bit integer is a number, or a
    * string beyond 2^53. Decimals, dates, timestamps and intervals are strings, bytes are base64, maps are objects, and
@@ -175,7 +175,7 @@ export interface FrameResults<S extends Shape> {
    * @example
    * await sales.agg((c) => ({ total: sum(c.qty) })).collectJson(); // => [{ total: 9 }]
    */
-  collectJson(options?: CollectOptions): Promise<{ -readonly [K in keyof S]: JsonOf<S[K]> }[]>;
+  collectJson(options?: CollectOptions): Promise<{ -readonly [K in keyof S]: JsonOf<ValueAt<S, K>> }[]>;
   /**
    * Returns the rows as a JSON array. 64-bit integers keep all digits, and decimals are strings.
    * @param options `signal`, `timeoutMs` and `onProgress`.
@@ -211,17 +211,23 @@ export interface FrameResults<S extends Shape> {
    */
   readonly rdd: Rdd<RowOf<S>>;
   /**
-   * Converts batches of a few thousand rows with `fn`, in parallel tasks of the executor. A batch is a chunk of the
-   * engine. The returned rows are checked against the schema. They are computed when a query first needs them, and kept
+   * Converts batches of rows with `fn`, in parallel tasks of the executor. Each task awaits one call at a time, and `perThread` gives it
+   * a model. With an async function or a `batchSize`, a preceding `repartition` sets the number of tasks.
+   * The returned rows are checked against the schema. They are computed when a query first needs them, and kept
    * as those of `rdd.toDF` are.
    * @param fn Returns any number of rows for a batch. It is serialized and sent to the tasks.
    * @param schema The columns of the result.
+   * @param options `batchSize` is the number of rows in a call.
    * @throws `cannot-travel` if `fn` cannot be serialized, and `task-failed` if it throws.
    * @example
    * const sizes = sales.mapBatches((rows) => [{ size: rows.length }], struct({ size: t.int }));
    * await sizes.collect(); // => [{ size: 3 }]
    */
-  mapBatches<R extends Shape>(fn: (rows: readonly RowOf<S>[]) => Iterable<RowOf<R>>, schema: Struct<R>): DataFrame<R>;
+  mapBatches<R extends Shape>(
+    fn: (rows: readonly RowOf<S>[]) => Iterable<InputRow<R>> | Promise<Iterable<InputRow<R>>>,
+    schema: Struct<R>,
+    options?: MapBatchesOptions,
+  ): DataFrame<R>;
   /**
    * Converts each row with an asynchronous function, such as a lookup in a database. The calls run in this process, or on Spark's executors, and
    * overlap, and the results keep the order of the rows. They are checked against the schema, computed when a query
@@ -229,16 +235,16 @@ export interface FrameResults<S extends Shape> {
    * batch is repeated.
    * @param fn Returns one row for each row.
    * @param schema The columns of the result.
-   * @param options Concurrency, retries and time limit of the calls.
+   * @param options Concurrency, retries, timeout, rate limit, progress, and a handler for failed rows.
    * @throws `invalid-argument` if the schema is not a `struct({ … })`.
    * @example
    * const prices = sales.mapAsync(async (row) => ({ price: row.qty * 10 }), struct({ price: t.int }));
    * await prices.collect(); // => [{ price: 10 }, { price: 30 }, { price: 50 }]
    */
   mapAsync<R extends Shape>(
-    fn: (row: RowOf<S>, call: AsyncCall) => Promise<RowOf<NoInfer<R>>> | RowOf<NoInfer<R>>,
+    fn: (row: RowOf<S>, call: AsyncCall) => Promise<InputRow<R>> | InputRow<R>,
     schema: Struct<R>,
-    options?: MapAsyncOptions,
+    options?: MapAsyncOptions<RowOf<S>, InputRow<R>>,
   ): DataFrame<R>;
   /**
    * Like `mapAsync`, with several rows in each call. The function can return any number of rows.
@@ -251,9 +257,9 @@ export interface FrameResults<S extends Shape> {
    * await sizes.collect(); // => [{ size: 3 }]
    */
   mapBatchesAsync<R extends Shape>(
-    fn: (rows: readonly RowOf<S>[], call: AsyncCall) => Promise<Iterable<RowOf<NoInfer<R>>>>,
+    fn: (rows: readonly RowOf<S>[], call: AsyncCall) => Promise<Iterable<InputRow<R>>>,
     schema: Struct<R>,
-    options?: MapBatchesAsyncOptions,
+    options?: MapBatchesAsyncOptions<readonly RowOf<S>[], Iterable<InputRow<R>>>,
   ): DataFrame<R>;
   /**
    * Runs the query and returns its rows as an RDD. The rows are in memory.

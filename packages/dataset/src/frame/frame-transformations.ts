@@ -1,4 +1,13 @@
-import type { Detached, Flat, UnlessGeneric, Shape, Valued } from "./columns/column-types.ts";
+import type {
+  Detached,
+  Flat,
+  UnlessGeneric,
+  Shape,
+  Valued,
+  Changed,
+  Renamed,
+  ValueAt,
+} from "./columns/column-types.ts";
 import type { GroupedFrame } from "./groups/grouped-frame.ts";
 import type { Struct } from "./columns/schema.ts";
 import type {
@@ -80,7 +89,7 @@ export interface FrameTransformations<S extends Shape> {
   withColumn<const N extends string, V>(
     name: N,
     column: ((c: Columns<S>) => Valued<V>) | Valued<V>,
-  ): DataFrame<Flat<Omit<S, N> & { readonly [K in N]: Unknown<V> }>>;
+  ): DataFrame<Changed<S, N, { readonly [K in N]: Unknown<V> }>>;
   /**
    * Adds or replaces several columns. Their expressions see only the columns of this frame.
    * @param columns Returns the expressions by the names of the new columns.
@@ -99,7 +108,7 @@ export interface FrameTransformations<S extends Shape> {
    */
   withColumns<const R extends NamedColumns>(
     columns: (c: Columns<S>) => R,
-  ): DataFrame<Flat<Omit<S, keyof R> & ShapeOfColumns<R>>>;
+  ): DataFrame<Changed<S, keyof R, ShapeOfColumns<R>>>;
   /**
    * Renames a column and keeps its position.
    * @param from The current name.
@@ -121,7 +130,7 @@ export interface FrameTransformations<S extends Shape> {
   withColumnRenamed<const F extends keyof S & string, const T extends string>(
     from: F,
     to: T,
-  ): DataFrame<Flat<{ [K in keyof S as K extends F ? T : K]: S[K] }>>;
+  ): DataFrame<Renamed<S, Record<F, T>>>;
   /**
    * Renames several columns and keeps their positions.
    * @param names The new names by the current ones.
@@ -138,9 +147,7 @@ export interface FrameTransformations<S extends Shape> {
    * The same, for a frame whose column types are a type parameter.
    * @internal
    */
-  withColumnsRenamed<const M extends { readonly [K in keyof S & string]?: string }>(
-    names: M,
-  ): DataFrame<Flat<{ [K in keyof S as K extends keyof M ? (M[K] extends string ? M[K] : K) : K]: S[K] }>>;
+  withColumnsRenamed<const M extends { readonly [K in keyof S & string]?: string }>(names: M): DataFrame<Renamed<S, M>>;
   /**
    * Removes columns.
    * @param names The columns to remove.
@@ -156,7 +163,7 @@ export interface FrameTransformations<S extends Shape> {
    * The same, for a frame whose column types are a type parameter.
    * @internal
    */
-  drop<const N extends keyof S & string>(...names: readonly N[]): DataFrame<Flat<Omit<S, N>>>;
+  drop<const N extends keyof S & string>(...names: readonly N[]): DataFrame<Changed<S, N>>;
   /**
    * Renames all columns, in order.
    * @param names One name for each column.
@@ -353,7 +360,7 @@ export interface FrameTransformations<S extends Shape> {
     ids: readonly I[],
     values: readonly W[],
     names?: { readonly variable?: V; readonly value?: U },
-  ): DataFrame<Flat<Pick<S, I> & { readonly [K in V]: string } & { readonly [K in U]: S[W] }>>;
+  ): DataFrame<Flat<Pick<S, I> & { readonly [K in V]: string } & { readonly [K in U]: ValueAt<S, W> }>>;
 
   /**
    * Names the frame, so that `col("name.column")` means one of its columns, and `"name.*"` all of them. After a join of

@@ -18,6 +18,8 @@ import { countPartitions, planJob, type ActionSink } from "./plan-job.ts";
 import { checkActionOptions, checkCollectOptions } from "./rdd-options.ts";
 import { compareKeys } from "./shuffle/sort-order.ts";
 import { addToMoments, mergeMoments, noMoments, statisticsOf, type Moments, type Statistics } from "./statistics.ts";
+import { adoptParts, type WrittenPart } from "./adopt-parts.ts";
+import { cleanUp } from "../files/publish/clean-up.ts";
 
 type Call = (...args: unknown[]) => unknown;
 
@@ -355,15 +357,19 @@ export class ActionsHandle extends PairTransformationsHandle {
           const result = await this.runJob(name, { sink: { ...sink, directory: pending }, options, parent: scope });
           beforeCommit?.();
           // These are the attempts that count.
-          const files = result.partitions.flat() as (readonly [attempt: string, rowCount: number])[];
+          const files = result.partitions.flat() as WrittenPart[];
+          const removeEarlier = this.host.executor().isDetached
+            ? await adoptParts(files, pending, scope.signal)
+            : undefined;
           const parts = files.map(([attempt], index) => ({ attempt, kind: "file", name: nameOf(index) }) as const);
-          return { parts, rowCount: sumOf(files.map(([, count]) => count)), stages: result.stages };
+          return { parts, rowCount: sumOf(files.map(([, count]) => count)), stages: result.stages, removeEarlier };
         },
         scope,
       ),
     );
     assert(written !== undefined, "a write that may not replace its output writes it or fails");
-    const { parts, rowCount, stages } = written;
+    const { parts, rowCount, stages, removeEarlier } = written;
+    if (removeEarlier !== undefined) await cleanUp(removeEarlier());
     return { directory, partCount: parts.length, rowCount, stages };
   }
 

@@ -2,7 +2,7 @@ import type { ColumnBatch } from "../plan/column-batch.ts";
 import type { Schema } from "../plan/data-type.ts";
 
 /**
- * Elements of the RDD of a frame: rows, arrays of a few thousand rows, or a {@link ColumnBatch} for each of those arrays. The engine may
+ * Elements of the RDD of a frame: rows, arrays of a few thousand rows (in stored jobs of 0.1.3), or a {@link ColumnBatch} for each of those arrays. The engine may
  * reuse the memory of a batch of columns after the next one was read.
  */
 export type FrameForm = "rows" | "batches" | "columns";

@@ -203,13 +203,13 @@ function sinkCall(sink: LoopSink): Call {
 }
 
 /** Returns the result of a flatMap function as a list. A string is a list of characters, as in Spark. */
-export function listOf(made: unknown): readonly unknown[] {
+export function listOf(made: unknown, method: string = "flatMap"): readonly unknown[] {
   if (Array.isArray(made)) return made;
   const isIterable =
     (typeof made === "object" || typeof made === "string") && made !== null && Symbol.iterator in Object(made);
   if (isIterable) return [...(made as Iterable<unknown>)];
   throw new DatasetError(
     "invalid-argument",
-    `flatMap: the function must return an array or another iterable, got ${shorten(made)}`,
+    `${method}: the function must return an array or another iterable, got ${shorten(made)}`,
   );
 }

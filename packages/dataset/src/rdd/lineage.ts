@@ -35,6 +35,12 @@ export type SourceNode =
 /** Each partition depends on a few partitions of the inputs. */
 export type NarrowNode =
   | {
+      readonly kind: "mapBatches";
+      readonly input: Lineage;
+      readonly fn: AnyFunction;
+      readonly batchSize: number | undefined;
+    }
+  | {
       readonly kind: "map" | "filter" | "flatMap" | "mapPartitions" | "operate";
       readonly input: Lineage;
       readonly fn: AnyFunction;
@@ -55,7 +61,14 @@ export type NarrowNode =
   /** A single partition of the input. */
   | { readonly kind: "partition"; readonly input: Lineage; readonly partition: number }
   /** Computed once. Later jobs read it from where the executor keeps it. */
-  | { readonly kind: "persist"; readonly input: Lineage; readonly key: string; readonly keepIn: KeepPlace };
+  | {
+      readonly kind: "persist";
+      readonly input: Lineage;
+      readonly key: string;
+      readonly keepIn: KeepPlace;
+      /** True for the blocks of a library, which no function changes. */
+      readonly isReadOnly?: true;
+    };
 
 /** Each partition depends on all partitions of the inputs. */
 export type WideNode =

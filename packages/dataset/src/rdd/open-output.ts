@@ -43,6 +43,7 @@ export async function openOutput(sink: Sink, context: TaskContext, signal: Abort
       return fileOutput(
         await openPartFile(sink.directory, context, signal),
         sink.as === "text" ? encodeLines : encodeBlock,
+        sink.directory,
       );
     case "frame": {
       const { append, ...output } =
@@ -136,7 +137,11 @@ function reduceOutput({ fn, initial }: Extract<Sink, { kind: "reduce" }>, contex
   return { loopSink, finish: () => oneSlice(loopSink.hasValue ? [loopSink.value] : []) };
 }
 
-function fileOutput(file: PartFile, encode: (rows: readonly unknown[]) => string | Uint8Array): OpenOutput {
+function fileOutput(
+  file: PartFile,
+  encode: (rows: readonly unknown[]) => string | Uint8Array,
+  directory: string,
+): OpenOutput {
   let rowCount = 0;
   return {
     ...draining(async (rows) => {
@@ -144,7 +149,7 @@ function fileOutput(file: PartFile, encode: (rows: readonly unknown[]) => string
       if (rows.length > 0) await file.append(encode(rows));
     }),
     async finish() {
-      return { slices: [[[await file.finish(), rowCount]]], rowCount };
+      return { slices: [[[await file.finish(), rowCount, directory]]], rowCount };
     },
     release: () => file.close(),
   };

@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
-import type { TaskContext } from "@tutti/runtime";
+import type { TaskContext, AnyFunction } from "@tutti/runtime";
 import { createPrng, mixSeed, type Prng } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import { listOf } from "./fuse.ts";
@@ -18,12 +18,22 @@ export interface PartitionOperator {
 
 const nothing: readonly unknown[] = [];
 
+/** An operator that may wait for a function. */
+export interface AwaitedOperator extends Pick<PartitionOperator, "end"> {
+  push(rows: readonly unknown[]): Promise<readonly unknown[]> | readonly unknown[];
+}
+
 /** Creates the operator of a step. `branch` tells which partition of the RDD this task computes. */
-export function openPartitionStep(step: PartitionStep, branch: Branch, context: TaskContext): PartitionOperator {
+export function openPartitionStep(step: PartitionStep, branch: Branch, context: TaskContext): AwaitedOperator {
   const indexFrom = (indexBase: number): number => context.partition - branch.first + indexBase;
   switch (step.kind) {
     case "partition":
       return wholePartition(closureAt(context, step.fn) as WholeFunction, indexFrom(step.indexBase));
+    case "batches":
+      return batching(closureAt(context, step.fn), {
+        batchSize: step.batchSize,
+        checkpoint: () => context.checkpoint(),
+      });
     case "operate":
       return (closureAt(context, step.fn) as () => PartitionOperator)();
     case "sample":
@@ -68,6 +78,33 @@ function wholePartition(fn: WholeFunction, index: number): PartitionOperator {
       if (typeof made !== "object" || made === null || !(Symbol.asyncIterator in made)) return listOf(made);
       return await gather(made as AsyncIterable<unknown>);
     },
+  };
+}
+
+/** Calls a function for one batch at a time. A job that has ended stops it between two calls. */
+export function batching(
+  fn: AnyFunction,
+  { batchSize, checkpoint }: { readonly batchSize: number | undefined } & Pick<TaskContext, "checkpoint">,
+): AwaitedOperator {
+  let held: unknown[] = [];
+  const call = async (rows: readonly unknown[]): Promise<readonly unknown[]> => {
+    if (rows.length === 0) return nothing;
+    const made = await fn(rows as never);
+    await checkpoint();
+    return listOf(made, "mapBatches");
+  };
+  return {
+    async push(rows) {
+      if (batchSize === undefined) return await call(rows);
+      const made: unknown[] = [];
+      for (const row of rows) {
+        if (held.push(row) < batchSize) continue;
+        for (const one of await call(held)) made.push(one);
+        held = [];
+      }
+      return made;
+    },
+    end: () => call(held),
   };
 }
 

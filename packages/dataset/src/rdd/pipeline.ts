@@ -1,11 +1,11 @@
 import type { TaskContext } from "@tutti/runtime";
 import { createLoop, type Loop, type LoopSink } from "./fuse.ts";
-import { openPartitionStep, type PartitionOperator } from "./partition-steps.ts";
+import { openPartitionStep, type AwaitedOperator } from "./partition-steps.ts";
 import type { Branch, ElementStep, PartitionStep, Step } from "./program.ts";
 
 /** Processes batches with the steps of a branch. The results go into the stage's sink. */
 export interface Pipeline {
-  push(batch: readonly unknown[]): void;
+  push(batch: readonly unknown[]): Promise<void>;
   /** Call after the last batch. */
   end(): Promise<void>;
 }
@@ -20,20 +20,24 @@ export function openPipeline(branch: Branch, context: TaskContext, sink: LoopSin
     const loop = createLoop({ steps, closures, sink: out });
     return { loop, out, operator: end === "next loop" ? passOn : openPartitionStep(end, branch, context) };
   });
-  const feed = (from: number, batch: readonly unknown[]): void => {
+  const feed = async (from: number, batch: readonly unknown[]): Promise<void> => {
     let rows = batch;
     for (let index = from; index < stages.length && rows.length > 0; index += 1) {
       const stage = stages[index];
       stage?.loop(rows);
       if (stage?.operator === undefined) return;
-      rows = stage.operator.push(stage.out.rows.splice(0));
+      rows = await stage.operator.push(stage.out.rows.splice(0));
     }
   };
   return {
     push: (batch) => feed(0, batch),
     async end() {
       for (const [index, { operator }] of stages.entries()) {
-        if (operator !== undefined) feed(index + 1, await operator.end());
+        if (operator === undefined) continue;
+        const rows = await operator.end();
+        // The job may have ended during a long function.
+        await context.checkpoint();
+        await feed(index + 1, rows);
       }
     },
   };
@@ -41,10 +45,10 @@ export function openPipeline(branch: Branch, context: TaskContext, sink: LoopSin
 
 type Segment =
   | { readonly loop: Loop; readonly operator: undefined; readonly out: undefined }
-  | { readonly loop: Loop; readonly operator: PartitionOperator; readonly out: Extract<LoopSink, { kind: "push" }> };
+  | { readonly loop: Loop; readonly operator: AwaitedOperator; readonly out: Extract<LoopSink, { kind: "push" }> };
 
 /** Connects the two parts of a loop that was too long. */
-const passOn: PartitionOperator = { push: (rows) => rows, end: () => [] };
+const passOn: AwaitedOperator = { push: (rows) => rows, end: () => [] };
 
 /** The JavaScript engine does not optimize much larger functions, and its parser can nest only a few thousand loops. */
 const stepsOfLoopMax = 100;

@@ -84,6 +84,7 @@ interface Closed {
 class StageParts {
   readonly inputs: StageInput[] = [];
   readonly closures: AnyFunction[] = [];
+  readonly readOnlyInputs: number[] = [];
   /**
    * The input that was added last, if it consists of rows of the program. Rows that follow directly are added to it.
    */
@@ -165,6 +166,7 @@ class Planner {
         steps,
       })),
       sink: end.sink,
+      readOnlyInputs: stage.readOnlyInputs,
     };
     const { rowsWanted, module } = this.#options;
     const id = this.stages.length;
@@ -304,6 +306,7 @@ class Planner {
   #openPersisted(node: Extract<NarrowNode, { kind: "persist" }>, { stage, first }: Place): OpenBranch {
     const { from, partitionCount } = this.#persisted(node);
     const input = stage.input({ kind: "listed", from, lists: identityLists(partitionCount), first });
+    if (node.isReadOnly) stage.readOnlyInputs.push(input);
     return branchOf({ first, partitionCount, source: { kind: "rows", input }, label: "persisted" });
   }
 
@@ -347,6 +350,10 @@ class Planner {
       case "mapPartitions": {
         const fn = stage.closure(node.fn);
         return (indexBase) => ({ kind: "partition", fn, indexBase });
+      }
+      case "mapBatches": {
+        const step: Step = { kind: "batches", fn: stage.closure(node.fn), batchSize: node.batchSize };
+        return () => step;
       }
       case "operate": {
         const fn = stage.closure(node.fn);
@@ -501,6 +508,7 @@ const stepKinds: ReadonlySet<string> = new Set<StepNode["kind"]>([
   "filter",
   "flatMap",
   "mapPartitions",
+  "mapBatches",
   "operate",
   "sample",
   "zipWithIndex",

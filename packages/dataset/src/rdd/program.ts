@@ -9,6 +9,8 @@ export interface StageProgram {
   /** In the order of the partitions. A union has several branches. */
   readonly branches: readonly Branch[];
   readonly sink: Sink;
+  /** Inputs whose rows no function changes, so that tasks in process need no copies. */
+  readonly readOnlyInputs?: readonly number[];
 }
 
 /** Reads a source and runs steps, for some partitions of a stage. */
@@ -62,6 +64,8 @@ export type PartitionStep =
   | { readonly kind: "partition"; readonly fn: number; readonly indexBase: number }
   /** Calls a function for each partition. It returns a {@link PartitionOperator}. */
   | { readonly kind: "operate"; readonly fn: number }
+  /** Awaits a function for each batch. Without a size, batches stay as they come. */
+  | { readonly kind: "batches"; readonly fn: number; readonly batchSize: number | undefined }
   /** A random sample. The same seed gives the same sample. */
   | {
       readonly kind: "sample";

@@ -207,3 +207,9 @@ export function checkRdd(operation: string, other: unknown): RddHandle {
   if (other instanceof RddHandle) return other;
   throw new DatasetError("invalid-argument", `${operation}: expected an RDD, got ${shorten(other)}`);
 }
+
+/** Persists the blocks of a library that never changes them. */
+export function persistReadOnly<T>(rdd: Rdd<T>): Rdd<T> {
+  const kept = checkRdd("persist", rdd.persist());
+  return RddHandle.partsOf(kept).host.create({ ...kept.lineage, isReadOnly: true } as Lineage) as unknown as Rdd<T>;
+}

@@ -8,6 +8,7 @@ import { registerPairChecks } from "./pair.ts";
 import { openPipeline } from "./pipeline.ts";
 import type { StageProgram } from "./program.ts";
 import { batchesOf } from "./read-source.ts";
+import { withOwnRows } from "./stage-access.ts";
 
 /**
  * Runs a task of an RDD stage: source → steps → sink, batch by batch.
@@ -15,7 +16,7 @@ import { batchesOf } from "./read-source.ts";
  */
 export async function runRddStage(context: TaskContext): Promise<TaskOutput> {
   registerPairChecks();
-  const { sink, branches } = context.args as StageProgram;
+  const { sink, branches, readOnlyInputs } = context.args as StageProgram;
   const mayWait =
     ["file", "frame"].includes(sink.kind) ||
     branches.some(({ source }) => ["text", "objects", "files", "parquet", "frame"].includes(source.kind));
@@ -23,7 +24,9 @@ export async function runRddStage(context: TaskContext): Promise<TaskOutput> {
   // A remote store may retry a request for many seconds, and a query may wait for admission.
   const stopWatching = mayWait ? watchTask(context, () => ended.abort()) : undefined;
   try {
-    return await withWarningNotes(() => withAccumulators(() => runProgram(context, ended.signal)));
+    return await withWarningNotes(() =>
+      withAccumulators(() => runProgram(withOwnRows(context, readOnlyInputs), ended.signal)),
+    );
   } finally {
     stopWatching?.();
   }
@@ -38,7 +41,7 @@ async function runProgram(context: TaskContext, signal: AbortSignal): Promise<Ta
     const pipeline = openPipeline(branch, context, output.loopSink);
     for await (const batch of batchesOf(branch.source, context, signal)) {
       await context.checkpoint();
-      pipeline.push(batch);
+      await pipeline.push(batch);
       if ((await output.afterBatch?.()) === "enough") return await output.finish();
     }
     await pipeline.end();

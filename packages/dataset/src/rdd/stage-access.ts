@@ -1,4 +1,4 @@
-import type { AnyFunction, TaskContext } from "@tutti/runtime";
+import { copyRows, type AnyFunction, type TaskContext } from "@tutti/runtime";
 import { assert } from "@tutti/stdx";
 
 /** Returns the closure at a position of the program. */
@@ -23,4 +23,18 @@ export function rowsAt(context: TaskContext, index: number): unknown[] {
 /** Returns the elements of blocks, and reads each block when it is needed. */
 export function* elementsOf<T>(blocks: Iterable<readonly unknown[]>): Generator<T> {
   for (const block of blocks) yield* block as readonly T[];
+}
+
+/** Returns a context whose rows the task may change. Only tasks in process, which have no memory budget, get the stored rows themselves. */
+export function withOwnRows(context: TaskContext, readOnlyInputs: readonly number[] = []): TaskContext {
+  if (context.memory !== undefined) return context;
+  const copying = (blocks: Iterable<readonly unknown[]>): Iterable<readonly unknown[]> => ({
+    *[Symbol.iterator]() {
+      for (const block of blocks) yield* copyRows(block);
+    },
+  });
+  return {
+    ...context,
+    inputs: context.inputs.map((blocks, index) => (readOnlyInputs.includes(index) ? blocks : copying(blocks))),
+  };
 }

@@ -1,6 +1,11 @@
+import { readdirSync } from "node:fs";
+import { collectWarnings } from "@tutti/testkit";
 import { afterEach, expect, test } from "vitest";
 import { startLocalCluster, type LocalCluster } from "../../../runtime/test/cluster/local-cluster.ts";
 import { createContext } from "../../src/index.ts";
+import { openWithFolder } from "../open-with-folder.ts";
+
+const { tutti: local, directory } = await openWithFolder();
 
 let cluster: LocalCluster | undefined;
 afterEach(async () => {
@@ -48,4 +53,23 @@ test("a named job refuses RDDs that are persisted for one driver", async () => {
   const kept = tutti.parallelize([1, 2, 3]).persist();
   await expect(kept.count()).rejects.toThrow(/the detached job .* persists its output as/);
   await tutti.close();
+});
+
+test("a second driver commits the files of a detached job, and says that it reuses the result", async () => {
+  cluster = await startLocalCluster({ workerCount: 1 });
+  const [first, second] = [
+    (await cluster.comeBack()).detachedAs("save"),
+    (await cluster.comeBack()).detachedAs("save"),
+  ];
+  const save = (executor: typeof first): Promise<unknown> =>
+    createContext({ executor, ownsExecutor: false })
+      .parallelize(["a", "b"], { partitionCount: 2 })
+      .saveAsTextFile(`${directory}/out`);
+  // The first driver stops for ever between its job and its commit.
+  await new Promise(
+    (stopped, failed) =>
+      void save({ ...first, run: (job) => new Promise(() => void first.run(job).then(stopped, failed)) }).catch(failed),
+  );
+  expect(await collectWarnings(() => save(second))).toContainEqual(expect.stringMatching(/"save".* reuses .* s ago/));
+  expect([await local.textFile(`${directory}/out`).collect(), readdirSync(directory)]).toEqual([["a", "b"], ["out"]]);
 });

@@ -3,7 +3,6 @@ import { ContextWarnings } from "../../base/context-warnings.ts";
 import { attemptName } from "../../files/attempt-name.ts";
 import { writeDirectory } from "../../files/output-directory.ts";
 import { writeFile } from "../../files/output-file.ts";
-import { locate } from "../../files/location.ts";
 import {
   transferOptionsOf,
   type QueryRun,
@@ -26,6 +25,7 @@ import { stageRows, type Staging } from "../tables/stage-rows.ts";
 import { copyTo, filesOfQuery, type CopiedFile, type CopyTarget, type WrittenFiles } from "../write/copy-files.ts";
 import { fileFormOf } from "../write/file-form.ts";
 import { dataSourcesOf, scansIn } from "./open-leaves.ts";
+import { committedPlace } from "../write/check-save.ts";
 
 export interface RunnerTools {
   readonly host: EngineHost;
@@ -96,7 +96,7 @@ export class PlanRunner {
     if (options.singleFile === true)
       return await writeFile(output, mode, (pending) => this.readAll(() => this.#copyWhole(into(pending))), scope);
     const written = await writeDirectory(
-      target.committer === undefined ? output : { ...locate(output, scope.signal), outputs: target.committer },
+      committedPlace(target, scope),
       mode,
       (pending) => this.readAll(() => this.#copy(into(pending))),
       scope,

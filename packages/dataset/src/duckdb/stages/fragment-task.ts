@@ -1,4 +1,4 @@
-import type { TaskContext, TaskOutput } from "@tutti/runtime";
+import { runNative, type TaskContext, type TaskOutput } from "@tutti/runtime";
 import { withWarningNotes } from "../../base/task-warnings.ts";
 
 /**
@@ -6,6 +6,6 @@ import { withWarningNotes } from "../../base/task-warnings.ts";
  * @internal
  */
 export async function runFragment(context: TaskContext): Promise<TaskOutput> {
-  const { runSqlFragment } = await import("./run-fragment.ts");
+  const { runSqlFragment } = await runNative(() => import("./run-fragment.ts"));
   return await withWarningNotes(() => runSqlFragment(context));
 }

@@ -1,4 +1,4 @@
-import type { TaskContext } from "@tutti/runtime";
+import { runNative, type TaskContext } from "@tutti/runtime";
 import { QueryScope } from "../../base/query-scope.ts";
 import { reserveDirectory } from "../../files/fragment-directory.ts";
 import { localFiles } from "../../files/local-files.ts";
@@ -25,7 +25,7 @@ export function openFrameOutput(sink: FrameSink, context: TaskContext, signal: A
   const directory = sink.directory ?? own.path;
   const buffer = new RowBuffer(sink.schema, directory, async (rows) => {
     // A task with few rows does not load the engine.
-    const { writeRowFile } = await import("./write-row-file.ts");
+    const { writeRowFile } = await runNative(() => import("./write-row-file.ts"));
     const file = await writeRowFile(rows, { directory, scope: QueryScope.root(signal) });
     if (sink.directory !== undefined) return void files.push(file);
     await pieces.add(1, file, rows.rowCount);

@@ -14,7 +14,12 @@ const bareName = (name: string): string => name.toLowerCase().replaceAll(/[\s_-]
  * Warns of declared fields that are NULL because the JSON spells their keys differently. A field that is only absent is optional. The
  * messages name no file, so that a stream does not warn for each batch.
  */
-export function warnOfMisspelledKeys(values: readonly unknown[], fields: Schema, above: string = ""): void {
+export function warnOfMisspelledKeys(
+  values: readonly unknown[],
+  fields: Schema,
+  above: string = "",
+  source: string = "the JSON",
+): void {
   const objects = values.filter(isObject);
   const names = new Set(fields.map(({ name }) => name));
   const [found, others] = [new Set<string>(), new Set<string>()];
@@ -35,25 +40,26 @@ export function warnOfMisspelledKeys(values: readonly unknown[], fields: Schema,
     if (key !== undefined)
       warnOnce(
         "TUTTI_DROPPED_DATA",
-        `${subject} if the JSON has the key ${JSON.stringify(key)} instead; names must match exactly, also in case`,
+        `${subject} if ${source} has the key ${JSON.stringify(key)} instead; names must match exactly, also in case`,
       );
     else if (found.size === 0 && others.size > 0 && name === fields[0]?.name)
       warnOnce(
         "TUTTI_DROPPED_DATA",
-        `${subject}, because the JSON has none of the declared keys; compare the schema with the data`,
+        `${subject}, because ${source} has none of the declared keys; compare the schema with the data`,
       );
     if (someType(type, ({ kind }) => kind === "struct"))
       checkParts(
         objects.map((one) => one[name]),
         type,
         `${above}${name}.`,
+        source,
       );
   }
 }
 
-function checkParts(values: readonly unknown[], type: DataType, above: string): void {
-  if (type.kind === "struct") return warnOfMisspelledKeys(values, type.fields, above);
+function checkParts(values: readonly unknown[], type: DataType, above: string, source: string): void {
+  if (type.kind === "struct") return warnOfMisspelledKeys(values, type.fields, above, source);
   if (!isNested(type)) return;
   const parts = values.flatMap((one): unknown[] => (typeof one === "object" ? Object.values(one ?? {}) : []));
-  checkParts(parts, partTypesOf(type).at(-1) as DataType, above);
+  checkParts(parts, partTypesOf(type).at(-1) as DataType, above, source);
 }

@@ -13,6 +13,7 @@ import type { OrderKey } from "./order-key.ts";
 import { dataTypeOf } from "./schema.ts";
 import { isDecimal, isInterval, isTimestamp } from "../rows/values.ts";
 import type { Window } from "./window.ts";
+import { typedArrayType } from "../rows/typed-arrays.ts";
 
 /** The engine parses and binds each value of a list on its own, which takes seconds for longer lists. */
 const quickListLengthMax = 10_000;
@@ -296,7 +297,16 @@ export function createColumn<V, N extends string = string>(expression: Expressio
 /** Returns the expression of a column without its name, or of a literal. */
 export function toExpression(value: unknown): Expression {
   if (value instanceof ColumnHandle) return bare(value.expression);
-  return { kind: "literal", value: literalOf(value) };
+  const type = typedArrayType(value);
+  if (type === undefined) return { kind: "literal", value: literalOf(value) };
+  return { kind: "cast", input: toValueExpression(Array.from(value as ArrayLike<unknown>)), type, isTry: false };
+}
+
+/** Like {@link toExpression}, and also for arrays. */
+export function toValueExpression(value: unknown): Expression {
+  return Array.isArray(value)
+    ? { kind: "call", name: "array", args: Array.from(value, toValueExpression) }
+    : toExpression(value);
 }
 
 /** Like {@link toExpression}, but a string is the name of a column. */
@@ -359,6 +369,11 @@ function objectLiteral(value: unknown): LiteralValue {
     return { tag: "interval", months: value.months, days: value.days, micros: String(value.micros) };
   }
   if (value instanceof Uint8Array) return { tag: "binary", hex: Buffer.from(value).toString("hex") };
-  const hint = typeof value === "function" ? "; call it with columns, or name it for Spark SQL with udf.register" : "";
+  const hint =
+    typeof value === "function"
+      ? "; call it with columns, or name it for Spark SQL with udf.register"
+      : Array.isArray(value)
+        ? "; for an array, use lit([…]) or array(…)"
+        : "";
   throw new DatasetError("invalid-argument", `expected a column or a literal value, got ${shorten(value)}${hint}`);
 }

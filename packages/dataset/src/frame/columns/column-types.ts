@@ -6,7 +6,23 @@ declare const nameType: unique symbol;
 declare const frameMark: unique symbol;
 
 /** Column types of a frame by name. Integers with at most 32 bits are {@link Int}. */
-export type Shape = { readonly [name: string]: unknown };
+// oxlint-disable-next-line typescript/no-explicit-any -- An interface fits an index signature only if that has the type `any`.
+export type Shape = { readonly [name: string]: any };
+
+/** Columns of a plain `DataFrame`, which every frame fits. The symbols tell {@link ValueAt} that the values are unknown. */
+export type AnyShape = { readonly [name: string | symbol]: Shape[string] };
+
+/** A type of its own, because within a constraint the compiler takes both branches of `string extends keyof S`. */
+export type IsUndeclared<S> = string extends keyof S ? true : false;
+
+/** The type of a column. */
+export type ValueAt<S, K extends keyof S> = symbol extends keyof S ? unknown : S[K];
+
+/**
+ * Is `any` for each known type, and has the constraint of a type parameter `S`. The compiler evaluates a type that distributes over it
+ * with that constraint, so generic functions see their columns. Distributing over `S` itself would split a union of row types.
+ */
+export type Constraint<S> = [S] extends [unknown] ? Shape[string] : S;
 
 /** Rows of a frame without declared columns. */
 export type Row = { readonly [name: string]: unknown };
@@ -58,7 +74,11 @@ export type TypeOfLiteral<B> = B extends number
       ? bigint
       : B extends boolean
         ? boolean
-        : B;
+        : B extends readonly (infer E)[]
+          ? readonly TypeOfLiteral<E>[]
+          : B extends NumberArray | BigIntArray
+            ? ArrayOf<B>
+            : B;
 
 /** `null` if either operand can be NULL. */
 export type EitherNull<V, B> = NullIn<V> | (B extends Valued<infer W> ? NullIn<W> : B extends null ? null : never);
@@ -179,7 +199,33 @@ type PlainValue<V> = V extends Int
           : V;
 
 /** Rows of a frame. */
-export type RowOf<S> = string extends keyof S ? Row : { -readonly [K in keyof S]: Plain<S[K]> };
+export type RowOf<S> = RowWithin<S, Constraint<S>>;
+
+type RowWithin<S, C> = C extends unknown ? KnownRow<unknown extends C ? S : C> : never;
+type KnownRow<S> = IsUndeclared<S> extends true ? Row : { -readonly [K in keyof S]: Plain<S[K]> };
+
+/** Typed arrays that are never bytes. */
+export type NumberArray = Float32Array | Float64Array | Uint32Array | IntArray;
+type IntArray = Int8Array | Uint8ClampedArray | Int16Array | Uint16Array | Int32Array;
+export type BigIntArray = BigInt64Array | BigUint64Array;
+
+/** A value that a program passes to a frame. A typed array can take the place of an array. */
+export type InputValue<V> = V extends Int
+  ? number
+  : V extends Literal | undefined
+    ? V
+    : V extends ReadonlyMap<infer K, infer W>
+      ? ReadonlyMap<InputValue<K>, InputValue<W>>
+      : V extends readonly (infer E)[]
+        ?
+            | readonly InputValue<E>[]
+            | (E extends number ? NumberArray | Uint8Array : E extends bigint ? BigIntArray : never)
+        : V extends object
+          ? { readonly [K in keyof V]: InputValue<V[K]> }
+          : V;
+
+/** A row that a program passes to a frame. A typed array can take the place of an array. */
+export type InputRow<S> = RowOf<S> | InputValue<S extends infer T ? T : never>;
 
 /** Shows an intersection as a single object type. */
 export type Flat<T> = { readonly [K in keyof T]: T[K] } & {};
@@ -194,7 +240,18 @@ export type Detached<T> = Flat<string extends keyof T ? T : RebuiltIfSame<T>>;
 type RebuiltIfSame<T> = Rebuilt<T> extends infer U extends T ? U : T;
 
 /** Matches any `this` unless `S` is generic. The compiler cannot see through {@link Detached} then, so a second overload has `Flat`. */
-export type UnlessGeneric<S> = S extends object ? unknown : never;
+export type UnlessGeneric<S> = S extends object ? AnyFrame | S : never;
+
+/** Generic columns `S` without `K`, and with `Added`. It distributes, so that later steps see the constraint of `S`. */
+export type Changed<S, K extends PropertyKey, Added = unknown> = S extends unknown ? Flat<Omit<S, K> & Added> : never;
+
+/** Like {@link Changed}, if all columns stay. */
+export type Extended<S, Added> = S extends unknown ? Flat<S & Added> : never;
+
+/** Like {@link Changed}, for the new names `M`. */
+export type Renamed<S, M> = S extends unknown
+  ? Flat<{ [K in keyof S as K extends keyof M ? (M[K] extends string ? M[K] : K) : K]: S[K] }>
+  : never;
 
 type Rebuilt<T> = [T[keyof T] & undefined] extends [never] ? FromEntries<Entries<T, keyof T>> : WithOptional<T>;
 type WithOptional<T, O extends keyof T = OptionalKeys<T, keyof T>> = FromEntries<Entries<T, Exclude<keyof T, O>>> &
@@ -231,4 +288,15 @@ export type JsonOf<V> = V extends bigint
 /** Column types of rows from the program: numbers are doubles, and dates are instants. */
 export type ShapeOfRows<R> = { readonly [K in keyof R]: Stored<R[K]> };
 
-type Stored<V> = V extends undefined ? null : V extends Date ? Timestamp : V extends boolean ? boolean : V;
+type Stored<V> = V extends undefined
+  ? null
+  : V extends Date
+    ? Timestamp
+    : V extends boolean
+      ? boolean
+      : V extends NumberArray | BigIntArray
+        ? ArrayOf<V>
+        : V;
+
+/** The column type of a typed array. */
+type ArrayOf<V> = readonly (V extends IntArray ? Int : V extends BigIntArray ? bigint : number)[];

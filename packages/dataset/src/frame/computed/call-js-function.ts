@@ -4,6 +4,7 @@ import type { ColumnBatch } from "../../plan/column-batch.ts";
 import { typeText } from "../../plan/data-type.ts";
 import { fitsType } from "../rows/rows-in-memory.ts";
 import type { JsFunction } from "../session/js-functions.ts";
+import { withPlainArrays } from "../rows/typed-arrays.ts";
 
 /** Calls a function for each row, and checks its results. A row with a NULL gives NULL. Columns beyond the parameters are not passed. */
 export function callJsFunction({ fn, signature }: JsFunction, batch: ColumnBatch): unknown[] {
@@ -28,7 +29,7 @@ export function callJsFunction({ fn, signature }: JsFunction, batch: ColumnBatch
         cause,
       });
     }
-    if (value !== null && !fits(value))
+    if (value !== null && !fits(value) && !fits((value = withPlainArrays(value, result))))
       throw new DatasetError(
         "type-mismatch",
         `the function ${name} must return a value of type ${typeText(result)}, got ${shorten(value)}`,

@@ -1,7 +1,7 @@
 import type { AnyFunction } from "@tutti/runtime";
 import type { Schema } from "../../plan/data-type.ts";
 import type { Attachment, PlanNode } from "../../plan/plan-node.ts";
-import type { AsyncStep } from "./map-async.ts";
+import type { AsyncStep, BatchesStep } from "./map-async.ts";
 
 /**
  * Rows that a function of the program computes from another plan. In a single run they are rows in memory. A stream calls the function
@@ -11,8 +11,7 @@ export type ComputedRows =
   | {
       readonly kind: "batches";
       readonly input: PlanNode;
-      /** A function is that of `mapBatches`. */
-      readonly step: AsyncStep | AnyFunction;
+      readonly step: AsyncStep | BatchesStep;
       readonly compute: (input: PlanNode, signal?: AbortSignal) => PlanNode;
     }
   | GroupedRows;

@@ -1,64 +1,143 @@
+import type { AnyFunction } from "@tutti/runtime";
+import { warnOnce } from "@tutti/stdx";
+import { checkCount, checkFraction, checkFunction } from "../../base/check-argument.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { optionChecker, type OptionChecker } from "../../base/option-checker.ts";
 import { shorten } from "../../base/shorten.ts";
 
-/** Options of `mapAsync`. */
-export interface MapAsyncOptions {
-  /** Maximum number of calls in flight. Default: 16. */
+/** Options of `mapAsync`. `Input` and `Output` are the argument and the result of its function. */
+export interface MapAsyncOptions<Input = unknown, Output = never> {
+  /** Maximum number of calls in flight. A call that waits for a retry counts. Default: 16. */
   readonly concurrency?: number;
+  /** How often a call is repeated after an error or a timeout. Default: 0. */
+  readonly retriesMax?: number;
+  /** Delay before the first retry. Each further one doubles, up to a minute, and jitter shortens each by up to a half. Default: 500. */
+  readonly retryDelayMs?: number;
+  /** Returns false for an error that no retry can cure. Default: all errors are retried. */
+  readonly isRetryable?: (error: unknown) => boolean;
+  /** After this time an attempt fails with a `TimeoutError`, and its signal aborts. Default: no limit. */
+  readonly timeoutMs?: number;
+  /**
+   * Maximum rate of attempts, which start evenly spaced. It counts for this step in this process, over all batches of a stream. On Spark,
+   * the tasks divide it among themselves. Other steps and processes have limits of their own. Default: no limit.
+   */
+  readonly callsPerSecondMax?: number;
+  /**
+   * Gets the last error and the input of a call that has no retry left. Its result replaces that of the call, and without a result the
+   * input is dropped. It runs where the function runs. Default: the query fails.
+   */
+  readonly onError?: (error: unknown, input: Input) => Output | void | Promise<Output | void>;
+  /** Called in this process after each call. On Spark, the calls then run in this process, too, with a warning. */
+  readonly onProgress?: (progress: AsyncProgress) => void;
 }
 
 /** Options of `mapBatchesAsync`. */
-export interface MapBatchesAsyncOptions extends MapAsyncOptions {
+export interface MapBatchesAsyncOptions<Input = unknown, Output = never> extends MapAsyncOptions<Input, Output> {
   /** Maximum number of rows in one call. Default: 1,000. */
   readonly batchSize?: number;
 }
 
+/** Options of `mapBatches`. */
+export interface MapBatchesOptions {
+  /** Number of rows in each call but the last of a task. Default: a chunk of the engine, which has up to a few thousand. */
+  readonly batchSize?: number;
+}
+
+/** Progress of `mapAsync` or `mapBatchesAsync`. On a stream, it starts again with each batch. */
+export interface AsyncProgress {
+  /** Input rows whose calls have ended, including the failed ones. */
+  readonly rowsDone: number;
+  /** Input rows that went to `onError`. */
+  readonly rowsFailed: number;
+  /** Attempts that repeated a call. */
+  readonly retryCount: number;
+}
+
 /** The second argument of an asynchronous function over rows. */
 export interface AsyncCall {
-  /** Aborts when another call has failed, or when the query is aborted. */
+  /** Aborts at the attempt's `timeoutMs`, when another call has failed the query, or when the query is aborted. */
   readonly signal: AbortSignal;
 }
 
-type AnyRow = Record<string, unknown>;
+type Rows = readonly Record<string, unknown>[];
 
 /** An asynchronous step with checked options. */
-export interface AsyncStep extends Required<MapBatchesAsyncOptions> {
+export interface AsyncStep extends MapAsyncOptions<Rows, unknown> {
   readonly method: string;
-  readonly call: (rows: readonly AnyRow[], call: AsyncCall) => Promise<unknown>;
+  readonly concurrency: number;
+  readonly batchSize: number;
+  readonly call: (rows: Rows, call: AsyncCall) => Promise<unknown>;
 }
 
-const checkRowOptions: OptionChecker<MapAsyncOptions> = optionChecker<MapAsyncOptions>(
-  { concurrency: true },
-  { bare: "concurrency" },
-);
+/** The function of `mapBatches` with its checked options. */
+export interface BatchesStep extends MapBatchesOptions {
+  readonly fn: AnyFunction;
+}
+
+const callNames = {
+  concurrency: true,
+  retriesMax: true,
+  retryDelayMs: true,
+  isRetryable: true,
+  timeoutMs: true,
+  callsPerSecondMax: true,
+  onError: true,
+  onProgress: true,
+} as const;
+const callRules = {
+  bare: "concurrency",
+  aliases: { retries: "retriesMax", maxRetries: "retriesMax", timeout: "timeoutMs", rateLimit: "callsPerSecondMax" },
+} as const;
+
+const checkRowOptions: OptionChecker<MapAsyncOptions> = optionChecker<MapAsyncOptions>(callNames, callRules);
 const checkBatchOptions: OptionChecker<MapBatchesAsyncOptions> = optionChecker<MapBatchesAsyncOptions>(
-  { concurrency: true, batchSize: true },
-  { bare: "concurrency" },
+  { ...callNames, batchSize: true },
+  callRules,
+);
+const checkTaskOptions: OptionChecker<MapBatchesOptions> = optionChecker<MapBatchesOptions>(
+  { batchSize: true },
+  { bare: "batchSize" },
 );
 
 type AsyncFunction = (input: unknown, call: AsyncCall) => unknown;
 
 export function rowStep(fn: AsyncFunction, options: MapAsyncOptions | undefined): AsyncStep {
-  const { concurrency } = checkRowOptions("mapAsync", options);
-  return checked({ method: "mapAsync", call: async ([row], call) => [await fn(row, call)], batchSize: 1 }, concurrency);
+  const { onError, ...step } = checked("mapAsync", { ...checkRowOptions("mapAsync", options), batchSize: 1 });
+  const recover = async (error: unknown, [row]: Rows): Promise<unknown> => {
+    const made: unknown = await onError?.(error, row);
+    return typeof made === "object" && made !== null ? [made] : [];
+  };
+  return { ...step, call: async ([row], call) => [await fn(row, call)], ...(onError && { onError: recover }) };
 }
 
 export function batchStep(fn: AsyncFunction, options: MapBatchesAsyncOptions | undefined): AsyncStep {
-  const { concurrency, batchSize = 1_000 } = checkBatchOptions("mapBatchesAsync", options);
-  return checked(
-    { method: "mapBatchesAsync", call: async (rows, call) => await fn(rows, call), batchSize },
-    concurrency,
-  );
+  const step = checked("mapBatchesAsync", checkBatchOptions("mapBatchesAsync", options));
+  return { ...step, call: async (rows, call) => await fn(rows, call) };
 }
 
-function checked(step: Omit<AsyncStep, "concurrency">, concurrency: number = 16): AsyncStep {
-  for (const [name, value] of Object.entries({ concurrency, batchSize: step.batchSize })) {
-    if (value !== Infinity && !(Number.isSafeInteger(value) && value > 0))
-      throw new DatasetError(
-        "invalid-argument",
-        `${step.method}: ${name} must be a positive integer, got ${shorten(value)}`,
-      );
+export function taskStep(fn: AnyFunction, options: MapBatchesOptions | undefined): BatchesStep {
+  const step = { ...checkTaskOptions("mapBatches", options), fn };
+  if (step.batchSize !== undefined && step.batchSize !== Infinity)
+    checkCount("mapBatches: batchSize", step.batchSize, 1);
+  return step;
+}
+
+function checked(
+  method: string,
+  options: MapBatchesAsyncOptions,
+): MapAsyncOptions & Pick<AsyncStep, "method" | "concurrency" | "batchSize"> {
+  const { concurrency = 16, batchSize = 1_000, retriesMax = 0, retryDelayMs = 0, isRetryable, onError } = options;
+  for (const [name, value] of Object.entries({ concurrency, batchSize, retriesMax }))
+    if (value !== Infinity) checkCount(`${method}: ${name}`, value, name === "retriesMax" ? 0 : 1);
+  checkFraction(`${method}: retryDelayMs`, retryDelayMs, 2 ** 31 - 1);
+  for (const name of ["timeoutMs", "callsPerSecondMax"] as const) {
+    const value = options[name];
+    if (value !== undefined && !(typeof value === "number" && value > 0))
+      throw new DatasetError("invalid-argument", `${method}: ${name} must be a positive number, got ${shorten(value)}`);
   }
-  return { ...step, concurrency };
+  if (isRetryable !== undefined) checkFunction(`${method}: isRetryable`, isRetryable);
+  if (onError !== undefined) checkFunction(`${method}: onError`, onError, { mayBeAsync: true });
+  if (options.retriesMax === undefined && (options.retryDelayMs ?? isRetryable) !== undefined)
+    warnOnce("TUTTI_IGNORED_OPTION", `${method}: retryDelayMs and isRetryable have no effect without retriesMax`);
+  return { ...options, method, concurrency, batchSize };
 }

@@ -8,6 +8,7 @@ import type { Row } from "../columns/column-types.ts";
 import { rowsInMemory } from "../rows/rows-in-memory.ts";
 import type { RowsInMemory } from "../session/frame-engine.ts";
 import { sizerOf } from "./value-bytes.ts";
+import { warnOfMisspelledKeys } from "../../formats/json/misspelled-keys.ts";
 
 /** Rows with their estimated size in the heap. */
 export interface SizedRows extends RowsInMemory {
@@ -46,6 +47,7 @@ export class RowBuffer {
       const held = this.#held;
       const slice = rows.slice(first, first + sliceRows) as Row[];
       const { columns } = rowsInMemory(slice, this.#schema, this.#spilled.rowCount + held.rowCount);
+      if (this.#spilled.rowCount + held.rowCount === 0) warnOfMisspelledKeys(slice, this.#schema, "", "a row");
       for (const [index, bytesOf] of this.#sizers.entries()) {
         for (const value of columns[index] ?? []) {
           held.columns[index]?.push(value);

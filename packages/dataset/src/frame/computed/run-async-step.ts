@@ -6,6 +6,7 @@ import type { QueryScope } from "../../base/query-scope.ts";
 import { shorten } from "../../base/shorten.ts";
 import type { Row } from "../columns/column-types.ts";
 import type { AsyncStep } from "./map-async.ts";
+import { createStepCaller } from "./step-caller.ts";
 
 /** Rows whose results may wait for that of a slower, earlier call. */
 const aheadRowsMax = 2048;
@@ -54,10 +55,10 @@ class OrderedCalls {
 
   constructor(step: AsyncStep, outer: AbortSignal) {
     throwIfAborted(outer);
-    this.#step = step;
     this.#outer = outer;
     this.#controller = new AbortController();
     this.signal = this.#controller.signal;
+    this.#step = { ...step, call: createStepCaller(step, this.signal) };
     outer.addEventListener("abort", this.#followOuter);
   }
 

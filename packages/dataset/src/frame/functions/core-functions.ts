@@ -2,9 +2,18 @@ import { DatasetError } from "../../base/dataset-error.ts";
 import { parseExpression } from "../../plan/parse/parse-expression.ts";
 import { shorten } from "../../base/shorten.ts";
 import type { Expression } from "../../plan/expression.ts";
-import { createColumn, toExpression } from "../columns/column-handle.ts";
+import { createColumn, toExpression, toValueExpression } from "../columns/column-handle.ts";
 import type { Column } from "../columns/column.ts";
-import type { AnyFrame, Literal, TypeOfLiteral, NullIn, OperandValue, Valued } from "../columns/column-types.ts";
+import type {
+  AnyFrame,
+  Literal,
+  TypeOfLiteral,
+  NullIn,
+  OperandValue,
+  Valued,
+  BigIntArray,
+  NumberArray,
+} from "../columns/column-types.ts";
 import { planOf } from "../frame-plan.ts";
 import { callWithNames } from "./string-arguments.ts";
 
@@ -37,12 +46,14 @@ export function expr<V = never>(sql: string): Column<V> {
 }
 
 /**
- * A constant value. Integers with up to 32 bits are `int`, other numbers are doubles.
+ * A constant value or array. Integers with up to 32 bits are `int`, other numbers are doubles.
  * @example lit("a value") // => "a value"
  * @spark lit
  */
-export function lit<const V extends Literal>(value: V): Column<TypeOfLiteral<V>> {
-  return createColumn(toExpression(value));
+export function lit<const V extends Literal | readonly Literal[] | NumberArray | BigIntArray>(
+  value: V,
+): Column<TypeOfLiteral<V>> {
+  return createColumn(toValueExpression(value));
 }
 
 /**

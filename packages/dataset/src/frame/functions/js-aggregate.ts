@@ -1,7 +1,7 @@
 import { checkFunction } from "../../base/check-argument.ts";
 import { nullType } from "../../plan/data-type.ts";
 import { createColumn } from "../columns/column-handle.ts";
-import type { Plain, Valued } from "../columns/column-types.ts";
+import type { Plain, Valued, InputValue } from "../columns/column-types.ts";
 import type { Column } from "../columns/column.ts";
 import { t, type Type } from "../columns/schema.ts";
 import { inline } from "./collection-functions.ts";
@@ -18,7 +18,7 @@ export interface JsAggregator<P extends readonly AnyType[], A, R> {
   /** Adds a row to the value of its group. Rows with NULL arguments are skipped. */
   readonly add: (sum: A, ...values: Values<P>) => A;
   /** Converts the accumulator of a group to its result. */
-  readonly finish: (sum: A) => Plain<R> | null;
+  readonly finish: (sum: A) => Plain<R> | NoInfer<InputValue<R>> | null;
 }
 
 /**
@@ -87,7 +87,9 @@ export function udaf<const P extends readonly AnyType[], A, R>(
 export function udtf<const P extends readonly AnyType[], const F extends Readonly<Record<string, AnyType>>>(
   params: P,
   fields: F,
-  fn: (...values: Values<P>) => readonly { readonly [K in keyof F]: F[K] extends Type<infer V> ? Plain<V> : never }[],
+  fn: (
+    ...values: Values<P>
+  ) => readonly { readonly [K in keyof F]: F[K] extends Type<infer V> ? Plain<V> | InputValue<V> : never }[],
 ): (...args: Args<P>) => Column<never, "col"> {
   checkFunction("udtf", fn);
   const rows = udf(params, t.array(t.struct(fields)), (...values) => fn(...values) as never);

@@ -6,7 +6,7 @@ import type { ColumnBatch } from "../../plan/column-batch.ts";
 import type { Expression } from "../../plan/expression.ts";
 import type { JsSignature } from "../../plan/functions/user-functions.ts";
 import { createColumn } from "../columns/column-handle.ts";
-import type { Plain, Valued } from "../columns/column-types.ts";
+import type { Plain, Valued, InputValue } from "../columns/column-types.ts";
 import type { Column } from "../columns/column.ts";
 import type { Type } from "../columns/schema.ts";
 import { registerJsFunction, type JsFunction } from "../session/js-functions.ts";
@@ -40,7 +40,7 @@ export type Args<P extends readonly AnyType[]> = {
 export function udf<const P extends readonly AnyType[], R>(
   params: P,
   result: Type<R>,
-  fn: (...values: Values<P>) => Plain<R> | null,
+  fn: (...values: Values<P>) => Plain<R> | NoInfer<InputValue<R>> | null,
 ): (...args: Args<P>) => Column<R | null> {
   if (!Array.isArray(params) && typeof fn !== "function") {
     const usage = "the argument types, the result type and the function, as in udf([t.string], t.int, fn)";
@@ -54,7 +54,8 @@ export function udf<const P extends readonly AnyType[], R>(
   return callerOf<R>({ name, params: params.map((type) => type.dataType), result: result.dataType }, fn);
 }
 
-/** Creates a function of columns from a function of this package that computes a batch of rows at once. It also gets NULL. */
+// Creates a function of columns from a function of this package that computes a batch of rows at once. It also gets NULL.
+// A doc comment would put it into the list of public functions.
 export function batchUdf(
   signature: Pick<JsSignature, "name" | "params" | "result">,
   fn: (batch: ColumnBatch) => readonly unknown[],

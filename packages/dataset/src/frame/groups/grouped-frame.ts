@@ -1,4 +1,4 @@
-import type { Literal, Flat, Shape } from "../columns/column-types.ts";
+import type { Literal, Flat, Shape, Extended } from "../columns/column-types.ts";
 import type { Columns, DataFrame, NamedColumns, ShapeOfColumns } from "../data-frame.ts";
 import type { StateColumns, UpdateState } from "../computed/keyed-state.ts";
 
@@ -8,9 +8,9 @@ type NumericName<S> = string extends keyof S ? string : NamesOf<S, number | bigi
 /** Groups of a frame's rows. `K`: the keys. */
 export interface GroupedFrame<S extends Shape, K> {
   /** Returns one row for each group, with the keys and these aggregates. */
-  agg<const R extends NamedColumns>(aggregates: (c: Columns<S>) => R): DataFrame<Flat<K & ShapeOfColumns<R>>>;
+  agg<const R extends NamedColumns>(aggregates: (c: Columns<S>) => R): DataFrame<Extended<K, ShapeOfColumns<R>>>;
   /** Returns the number of rows of each group as `count`. */
-  count(): DataFrame<Flat<K & { readonly count: bigint }>>;
+  count(): DataFrame<Extended<K, { readonly count: bigint }>>;
   /** `sum`, `avg`, `min` and `max` aggregate columns under names such as `sum(price)`. */
   sum(...names: readonly NumericName<S>[]): DataFrame;
   /** Returns the average of each named column, as `avg(name)`. */

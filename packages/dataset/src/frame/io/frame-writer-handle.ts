@@ -277,7 +277,7 @@ async function writeFrame(
         "singleFile cannot be combined with fileBytesMax, or with repartition into several parts",
       );
     }
-    const { engine, plan: prepared, run } = await session.prepare(query, resolved);
+    const engine = await session.host.engine();
     const isDynamic = replacesPartitions && partitionOverwriteMode === "dynamic" && session.host.isOnSpark !== true;
     const target = {
       directory,
@@ -288,6 +288,9 @@ async function writeFrame(
       layout,
       ...(isDynamic && { committer: replacePartitions(directory, partitionBy, query.scope) }),
     };
+    if (session.needsPreparing(resolved) && (await engine.checkSave?.(resolved.schema, target, query.scope)) === false)
+      return { directory, rowCount: 0 };
+    const { plan: prepared, run } = await session.prepare(query, resolved);
     query.rowCount = await reportingAbort(() => engine.save(prepared, target, run), signal);
     return { directory, rowCount: query.rowCount };
   });

@@ -34,7 +34,7 @@ function isNarrow(node: PlanNode): boolean {
   return "isNarrow" in node ? node.isNarrow === true : narrowKinds.has(node.kind);
 }
 
-function inputsOf(node: PlanNode): readonly PlanNode[] {
+export function inputsOf(node: PlanNode): readonly PlanNode[] {
   if (node.kind === "sql") {
     const text = node.parts.join(" ").toLowerCase();
     return [

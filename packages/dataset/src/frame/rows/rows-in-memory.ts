@@ -20,6 +20,7 @@ import {
 import { mergeTypes } from "../../plan/merge-types.ts";
 import type { RowsInMemory } from "../session/frame-engine.ts";
 import { isDecimal, isInterval, isTimestamp, scalarKindOf } from "./values.ts";
+import { typedArrayType, withPlainArrays } from "./typed-arrays.ts";
 
 type AnyRow = Readonly<Record<string, unknown>>;
 
@@ -35,8 +36,7 @@ export function rowsInMemory(
     const check = checks[index];
     return rows.map((row, at) => {
       const value = fieldValue(row, name) ?? null;
-      check?.(value, firstIndex + at);
-      return value;
+      return check?.(value, firstIndex + at);
     });
   });
   return { schema, rowCount: rows.length, columns };
@@ -105,6 +105,8 @@ function typeOfValue(value: unknown, name: string): DataType {
     }));
     return { kind: "struct", fields };
   }
+  const ofTypedArray = typedArrayType(value);
+  if (ofTypedArray !== undefined) return ofTypedArray;
   throw new DatasetError(
     "unsupported-type",
     `cannot infer a type for the value ${shorten(value)} in column ${JSON.stringify(name)}`,
@@ -113,23 +115,26 @@ function typeOfValue(value: unknown, name: string): DataType {
 
 const integralBits: Readonly<Record<string, number>> = { byte: 8, short: 16, int: 32 };
 
-/** Returns a function that refuses values that do not fit the type, with column and row. */
-function checkOf({ name, type, nullable }: Field): (value: unknown, at: number) => void {
+/** Returns a function that gives the value to store. It rejects values that do not fit the type, with column and row. */
+function checkOf({ name, type, nullable }: Field): (value: unknown, at: number) => unknown {
   const fits = fitsType(type);
   return (value, at) => {
     if (value === null) {
-      if (nullable) return;
+      if (nullable) return null;
       throw new DatasetError(
         "schema-mismatch",
         `column ${JSON.stringify(name)} is not nullable, but row ${at} has no value for it`,
       );
     }
-    if (!fits(value)) {
+    if (fits(value)) return value;
+    const plain = withPlainArrays(value, type);
+    if (!fits(plain)) {
       throw new DatasetError(
         "schema-mismatch",
         `column ${JSON.stringify(name)} must have the type ${typeText(type)}, got ${shorten(value)} in row ${at}`,
       );
     }
+    return plain;
   };
 }
 

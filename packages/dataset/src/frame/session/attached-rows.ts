@@ -6,6 +6,7 @@ import { walkPlan } from "../../plan/walk-plan.ts";
 import type { LocalRows, StoredRows } from "./frame-engine.ts";
 import { SharedWork } from "./shared-work.ts";
 import type { TableReads } from "../../base/table-reads.ts";
+import { warnOfLateLimit } from "../computed/late-limit.ts";
 
 export type ComputeRows = (scope: QueryScope) => Promise<LocalRows>;
 
@@ -51,11 +52,19 @@ export class AttachedRows {
     this.#rows.set(attachment, work);
   }
 
+  /** True if a query must compute the rows first. */
+  isPending(attachment: Attachment): boolean {
+    return this.#rows.get(attachment) instanceof SharedWork;
+  }
+
   /** Computes the rows that a plan reads and that do not exist yet. */
   async compute(plan: ResolvedPlan, scope: QueryScope): Promise<void> {
     for (const attachment of attachmentsOf(plan)) {
       const rows = this.#rows.get(attachment);
-      if (rows instanceof SharedWork) await rows.result(scope);
+      if (rows instanceof SharedWork) {
+        warnOfLateLimit(plan, (one) => this.isPending(one));
+        await rows.result(scope);
+      }
       const computed = this.#rows.get(attachment);
       if (!(computed instanceof SharedWork)) scope.reads?.inherit(computed?.reads, { isCached: false });
     }

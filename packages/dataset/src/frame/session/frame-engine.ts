@@ -189,6 +189,10 @@ export interface FrameEngine {
   readonly saveTable?: (plan: ResolvedPlan, target: TableTarget, run: QueryRun) => Promise<number>;
   /** Runs the tasks of a write to a sink, without committing it. undefined: the engine cannot call sinks. */
   readonly stage?: (plan: ResolvedPlan, target: SinkTarget, run: QueryRun) => Promise<StagedRows>;
+  /** Throws if `save` would reject its target. False if it would write nothing. undefined: only the write itself can tell. */
+  readonly checkSave?: (schema: Schema, target: SaveTarget, scope: QueryScope) => Promise<boolean>;
+  /** Throws if `stage` would reject these columns. */
+  readonly checkStage?: (schema: Schema, target: SinkTarget) => void;
   /** Describes how the engine runs a plan. undefined: the engine has no such detail, or runs the plan as a single stage. */
   readonly explain: (plan: ResolvedPlan, detail: ExplainDetail, run: QueryRun) => Promise<string | undefined>;
   /** The quote around names in the engine's SQL. Default: the double quote. */

@@ -12,6 +12,7 @@ import { KeptResults } from "./kept-results.ts";
 import { createPlanAnalysis, type PlanAnalysis } from "./plan-analysis.ts";
 import { RunningQueries } from "./running-queries.ts";
 import type { RunningQuery } from "./running-query.ts";
+import { walkPlan } from "../../plan/walk-plan.ts";
 
 /** A query that the engine can run now. */
 export interface PreparedQuery {
@@ -29,7 +30,9 @@ export interface FrameSession extends PlanAnalysis {
   readonly spool: Spools["add"];
   /** Computes the cached frames and deferred rows that a query reads. */
   readonly prepare: (query: RunningQuery, resolved: ResolvedPlan) => Promise<PreparedQuery>;
-  /** Computes the same for a plan that runs later. */
+  /** True if `prepare` may have something to compute. */
+  readonly needsPreparing: (plan: ResolvedPlan) => boolean;
+  /** Like `prepare`, for a plan that runs later. */
   readonly keep: (plan: ResolvedPlan, scope: QueryScope) => Promise<void>;
   /** Returns the rows from JavaScript that a plan reads, without those that a query would compute first. */
   readonly presentRowsOf: (plan: ResolvedPlan) => ReadonlyMap<string, LocalRows>;
@@ -73,6 +76,16 @@ export function createFrameSession(host: FrameHost): FrameSession {
         plan,
         run: { scope, onProgress: call.options.onProgress, local: rows.allOf(plan), keptRowCount },
       };
+    },
+    needsPreparing(plan) {
+      let isPending = false;
+      walkPlan(plan, (node) => {
+        isPending ||=
+          node.kind === "local"
+            ? rows.isPending(node.attachment)
+            : node.kind === "kept" && keptRowCount(node.attachment) === undefined;
+      });
+      return isPending;
     },
     keep: (plan, scope) => kept.use(plan, scope, () => Promise.resolve()),
     presentRowsOf: (plan) => rows.presentOf(plan),

@@ -1,5 +1,15 @@
 import type { Rdd } from "../../rdd/rdd.ts";
-import type { AnyFrame, Literal, Row, RowOf, Shape, ShapeOfRows } from "../columns/column-types.ts";
+import type {
+  AnyFrame,
+  Literal,
+  Row,
+  Shape,
+  ShapeOfRows,
+  InputRow,
+  BigIntArray,
+  NumberArray,
+  RowOf,
+} from "../columns/column-types.ts";
 import type { Column } from "../columns/column.ts";
 import type { Struct } from "../columns/schema.ts";
 import type { DataFrame } from "../data-frame.ts";
@@ -18,7 +28,7 @@ export interface UdfRegistration {
 export type SqlParameters = Readonly<Record<string, SqlParameter>> | readonly SqlParameter[];
 
 type SqlParameter = SqlValue | AnyFrame;
-type SqlValue = Literal | readonly SqlValue[];
+type SqlValue = Literal | NumberArray | BigIntArray | readonly SqlValue[];
 
 /** Creates frames. */
 export interface FrameSource {
@@ -26,19 +36,19 @@ export interface FrameSource {
   readonly read: FrameReader;
   /** Looks up tables, views and databases. */
   readonly catalog: Catalog;
+  /** Creates a frame of a table of `apache-arrow`. Its schema decides the types, unless a struct declares them. */
+  createDataFrame<S extends Shape = Row>(table: ArrowInput, schema?: Struct<S>): DataFrame<S>;
   /**
    * Creates a frame of rows of the program. With a struct, the rows are checked against it. Without one, their values
    * decide the types: numbers are doubles, bigints are 64-bit integers, and dates are instants. The call blocks the event loop while
    * it checks the rows; in a server, use `readRows` for many.
    */
-  createDataFrame<S extends Shape>(rows: Iterable<RowOf<S>>, schema: Struct<S>): DataFrame<S>;
-  /** Creates a frame of a table of `apache-arrow`. Its schema decides the types, unless a struct declares them. */
-  createDataFrame<S extends Shape = Row>(table: ArrowInput, schema?: Struct<S>): DataFrame<S>;
+  createDataFrame<S extends Shape>(rows: Iterable<InputRow<S>>, schema: Struct<S>): DataFrame<S>;
   createDataFrame<R extends object>(rows: Iterable<R>): DataFrame<ShapeOfRows<R>>;
   /** Creates a frame of rows from an async source. It lets the event loop turn, and stores many rows in temporary files. */
-  readRows<S extends Shape>(rows: AsyncIterable<RowOf<S>>, schema: Struct<S>): Promise<DataFrame<S>>;
+  readRows<S extends Shape>(rows: AsyncIterable<InputRow<S>>, schema: Struct<S>): Promise<DataFrame<S>>;
   /** Runs a job and creates a frame of the elements of an RDD, which must be objects. Unlike `toDF`, it runs the job at once. */
-  rddToFrame<S extends Shape>(rdd: Rdd<RowOf<S>>, schema: Struct<S>): Promise<DataFrame<S>>;
+  rddToFrame<S extends Shape>(rdd: Rdd<RowOf<S>> | Rdd<InputRow<S>>, schema: Struct<S>): Promise<DataFrame<S>>;
   /** Creates a frame with the column `id`: integers from `start` to `end`, without `end`. Default of `start`: 0. */
   rangeFrame(end: number | bigint): DataFrame<{ readonly id: bigint }>;
   rangeFrame(start: number | bigint, end: number | bigint, step?: number | bigint): DataFrame<{ readonly id: bigint }>;

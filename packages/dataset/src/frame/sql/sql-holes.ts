@@ -1,7 +1,8 @@
 import type { Expression } from "../../plan/expression.ts";
 import type { SqlHole } from "../../plan/plan-node.ts";
-import { literalOf } from "../columns/column-handle.ts";
+import { literalOf, toExpression } from "../columns/column-handle.ts";
 import { findPlan } from "../frame-plan.ts";
+import { typedArrayType } from "../rows/typed-arrays.ts";
 
 /** An SQL text, cut at the frames and values that the program inserts. */
 export interface SqlText {
@@ -36,6 +37,7 @@ export function withHoles({ parts, holes, labels }: SqlText): { parts: readonly 
 }
 
 function valueOf(value: unknown): Expression {
+  if (typedArrayType(value) !== undefined) return toExpression(value);
   return Array.isArray(value)
     ? { kind: "call", name: "array", args: Array.from(value, valueOf) }
     : { kind: "literal", value: literalOf(value) };

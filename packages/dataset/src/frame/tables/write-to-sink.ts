@@ -65,8 +65,6 @@ async function runWrite(
   const schema = withoutOrigins(resolved.schema);
   const partitionBy = call.partitionBy.map((name) => schema[indexOfName(schema, name)]?.name ?? name);
   const reads = scope.collectReads({ isRetained: false });
-  const { plan: prepared, run } = await session.prepare(query, resolved);
-  const markCommitted = reads.beginWrite();
   const timestampMicros = nextTimestampMicros();
   const job: WriteJob = {
     id: randomUUID(),
@@ -81,22 +79,23 @@ async function runWrite(
     hasWorkers: session.host.isRemote?.() === true,
     frames: session.host.frames(),
   };
-  const finish = (rowCount: number): number => {
-    markCommitted();
-    return rowCount;
-  };
   throwIfAborted(signal);
   if (sink.announcesChanges !== true) scope.changes.add();
   const write: TableWrite<unknown, unknown> | undefined = await callStore(sink, () => sink.begin(job), signal);
-  if (write === undefined) return finish(0);
+  if (write === undefined) return 0;
   checkWrite(sink, write);
   try {
     const rules = await resolveRules(session, { write, columns: write.schema ?? schema, scope });
+    // The functions of the program run only after these checks, because their calls may cost money.
+    engine.checkStage?.(resolved.schema, { sink, job, write, rules });
+    const { plan: prepared, run } = await session.prepare(query, resolved);
+    const markCommitted = reads.beginWrite();
     const { results, rowCount } = await engine.stage(prepared, { sink, job, write, rules }, run);
     throwIfAborted(signal);
     // The error of a commit is not replaced by that of the signal, because it may say that the outcome is unknown.
     await callStore(sink, () => write.commit(results));
-    return finish(rowCount);
+    markCommitted();
+    return rowCount;
   } catch (thrown) {
     await callStore(sink, () => write.abort()).catch((failure: unknown) =>
       warnOnce(

@@ -2,6 +2,7 @@ import type { Rdd } from "../../rdd/rdd.ts";
 import type { KernelArgs, KernelName, KernelResult } from "../kernels/kernels.ts";
 import type { FitOptions } from "../stage.ts";
 import { mlTools } from "./task-tools.ts";
+import { persistReadOnly } from "../../rdd/rdd-handle.ts";
 
 /** Blocks of numbers in the partitions of an RDD. */
 export interface Blocks {
@@ -39,7 +40,7 @@ export function blocksOf(rdd: Rdd<unknown>, signal: FitOptions["signal"]): Block
     },
     balance: async () => blocksOf(rdd.repartition(await rdd.getNumPartitions()), signal),
     keep() {
-      const kept = rdd.persist();
+      const kept = persistReadOnly(rdd);
       return { ...blocksOf(kept, signal), release: () => kept.unpersist() };
     },
   };

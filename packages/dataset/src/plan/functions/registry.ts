@@ -26,13 +26,14 @@ import { timeArithmetic } from "./time/time-arithmetic.ts";
 import { userCalls } from "./user-functions.ts";
 import { variantFunctions } from "./json/variant-functions.ts";
 import { windowFunctions } from "./window-functions.ts";
+import { vectorFunctions } from "./vector-functions.ts";
 
 /** The entries of all functions. */
 export const functionEntries: readonly FunctionEntry[] = [
   ...[arithmeticFunctions, predicates, basicFunctions, mathFunctions, stringFunctions, regexFunctions, formatFunctions],
   ...[dateFunctions, timeArithmetic, intervalFunctions, collectionFunctions, structFunctions, higherOrderFunctions],
   ...[generators, jsonFunctions, csvFunctions, hashFunctions, aggregates, windowFunctions, streamStates, userCalls],
-  ...[clockFunctions, variantFunctions, [averageOfParts], nthExtremes],
+  ...[clockFunctions, variantFunctions, [averageOfParts], nthExtremes, vectorFunctions],
 ]
   .flat()
   .flatMap((entry) => entry.name.split(" ").map((name) => ({ ...entry, name })));

@@ -65,8 +65,8 @@ export function parseParameter(parser: Parser): Expression | undefined {
   const { literalOf } = parser.bindings;
   // Not marked as written, so that an integer is no position in ORDER BY.
   const expressionOf = (value: unknown): Expression =>
-    Array.isArray(value)
-      ? { kind: "call", name: "array", args: Array.from(value, expressionOf) }
+    Array.isArray(value) || (ArrayBuffer.isView(value) && "length" in value && !(value instanceof Uint8Array))
+      ? { kind: "call", name: "array", args: Array.from(value as ArrayLike<unknown>, expressionOf) }
       : literal(literalOf(value));
   try {
     return expressionOf(parameter.value);

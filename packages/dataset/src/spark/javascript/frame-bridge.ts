@@ -1,11 +1,11 @@
 import { randomUUID } from "node:crypto";
 import { warnOnce } from "@tutti/stdx";
-import type { AnyFunction, Stage } from "@tutti/runtime";
+import type { Stage } from "@tutti/runtime";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { QueryScope } from "../../base/query-scope.ts";
 import { retryLostOutputs } from "../../base/retry-lost-outputs.ts";
 import { raiseWarningNotes } from "../../base/task-warnings.ts";
-import type { AsyncStep } from "../../frame/computed/map-async.ts";
+import type { AsyncStep, BatchesStep } from "../../frame/computed/map-async.ts";
 import {
   transferOptionsOf,
   type FrameEngine,
@@ -102,6 +102,7 @@ export function createFrameBridge(
       storeRdd: (schema, job, scope) => storeRows(schema, job, scope),
       async storeMapped({ schema, step, split }, scope) {
         try {
+          if (step.onProgress !== undefined) throw new DatasetError("cannot-travel", "tasks cannot call onProgress");
           await executor.shipper.commandFor(
             executor.driver.capture([mappedStage(step, { input: [], schema, taskCount: 1 })]),
             scope.signal,
@@ -161,15 +162,25 @@ function stageOver(
   };
 }
 
-/** Returns the code for `mapBatches` or an asynchronous step. The tasks share the step's `concurrency`. */
+/** Returns the code for `mapBatches` or an asynchronous step. The tasks share the step's `concurrency` and its rate. */
 export function mappedStage(
-  given: AsyncStep | AnyFunction,
+  given: AsyncStep | BatchesStep,
   { input, schema, taskCount }: { readonly input: Schema; readonly schema: Schema; readonly taskCount: number },
 ): MappedStage {
   const base = { module: sparkWorkerModule, exportName: "mapRows" };
   const args: MapRowsArgs = { names: input.map(({ name }) => name), sink: sinkOf(schema), step: undefined };
-  if (typeof given === "function") return { ...base, name: "mapBatches", args, closures: [given] };
-  const { call, ...step } = given;
+  if ("fn" in given)
+    return { ...base, name: "mapBatches", args: { ...args, batchSize: given.batchSize }, closures: [given.fn] };
+  const { call, isRetryable, onError, onProgress, ...step } = given;
+  if (onProgress !== undefined)
+    warnOnce("TUTTI_IGNORED_OPTION", `a stream on Spark ignores onProgress of ${step.method}`);
   const concurrency = Math.floor(step.concurrency / taskCount);
-  return { ...base, name: step.method, args: { ...args, step: { ...step, concurrency } }, closures: [call] };
+  const rate = step.callsPerSecondMax !== undefined && { callsPerSecondMax: step.callsPerSecondMax / taskCount };
+  const functions = { call, ...(isRetryable && { isRetryable }), ...(onError && { onError }) };
+  return {
+    ...base,
+    name: step.method,
+    args: { ...args, step: { ...step, concurrency, ...rate }, functionNames: Object.keys(functions) },
+    closures: Object.values(functions),
+  };
 }

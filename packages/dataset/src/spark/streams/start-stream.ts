@@ -138,7 +138,7 @@ async function compileStream(
       const { computed, plan: rows } = plan.computed.get(one.attachment) as ComputedInput;
       const { step } = computed as Extract<ComputedRows, { kind: "batches" }>;
       let input = compile(liftJsCalls(rows), leaves).relation;
-      const taskCount = typeof step === "function" ? Infinity : Math.min(step.concurrency, frames.host.slotCount());
+      const taskCount = "fn" in step ? Infinity : Math.min(step.concurrency, frames.host.slotCount());
       if (taskCount < Infinity)
         input = { relType: { case: "repartition", value: { input, numPartitions: taskCount, shuffle: false } } };
       const stage = mappedStage(step, { input: rows.schema, schema: one.schema, taskCount });

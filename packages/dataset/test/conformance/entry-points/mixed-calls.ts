@@ -101,7 +101,10 @@ export interface MixedCall {
 
 /** Returns up to `count` different calls of each function and of CASE. Most arguments fit their parameter, in any of its types. */
 export function mixedCalls(count: number): readonly MixedCall[] {
-  const entries = functionEntries.filter(({ visibility }) => visibility === undefined);
+  // Spark 4.0 lacks the vector functions.
+  const entries = functionEntries.filter(
+    ({ name, visibility }) => visibility === undefined && !name.startsWith("vector_"),
+  );
   const branching = entries.filter(({ name }) => name === "coalesce").map((entry) => ({ ...entry, name: "case" }));
   return [...entries, ...branching].flatMap((entry) => {
     const { name, params, kind } = entry;

@@ -10,7 +10,7 @@ import type { ColumnBatch } from "../../../plan/column-batch.ts";
 import type { JsSignature } from "../../../plan/functions/user-functions.ts";
 import { withAccumulators } from "../../../rdd/accumulator.ts";
 import type { FrameSink } from "../../../rdd/frame-sink.ts";
-import { listOf } from "../../../rdd/fuse.ts";
+import { batching } from "../../../rdd/partition-steps.ts";
 import { blocksAt, closureAt, elementsOf } from "../../../rdd/stage-access.ts";
 import { emitColumns, openColumnOutput } from "./column-output.ts";
 import { decodeTypedBlock, encodeTypedBlock } from "./typed-block.ts";
@@ -59,12 +59,17 @@ export interface MapRowsArgs {
   readonly sink: FrameSink;
   /** undefined: the closure is the function of `mapBatches`. */
   readonly step: Omit<AsyncStep, "call"> | undefined;
+  /** The members of the step that the closures are. */
+  readonly functionNames?: readonly string[];
+  /** The option of `mapBatches`. */
+  readonly batchSize?: number | undefined;
 }
 
 /** Runs the function of `mapAsync`, `mapBatchesAsync` or `mapBatches`. */
 export function mapRows(context: TaskContext): Promise<TaskOutput> {
-  const { names, step, sink } = context.args as MapRowsArgs;
+  const { names, step, sink, batchSize, functionNames = [] } = context.args as MapRowsArgs;
   const fn = closureAt(context, 0);
+  const functions = Object.fromEntries(functionNames.map((name, index) => [name, closureAt(context, index)]));
   const build = objectBuilder(names);
   const input = async function* (): AsyncGenerator<readonly Row[]> {
     for (const { columns, rowCount } of elementsOf<ColumnBatch>(blocksAt(context, 0)))
@@ -72,9 +77,16 @@ export function mapRows(context: TaskContext): Promise<TaskOutput> {
   };
   return withAccumulators(async () => {
     const output = openColumnOutput(sink, context);
-    if (step === undefined) for await (const rows of input()) await output.append(listOf(fn(rows as never)));
-    else
-      for await (const rows of runAsyncStep(input, { ...step, call: fn as AsyncStep["call"] }, QueryScope.root()))
+    if (step === undefined) {
+      const batches = batching(fn, { batchSize, checkpoint: () => context.checkpoint() });
+      for await (const rows of input()) await output.append(await batches.push(rows));
+      await output.append(await batches.end());
+    } else
+      for await (const rows of runAsyncStep(
+        input,
+        { ...step, ...functions, call: fn as AsyncStep["call"] },
+        QueryScope.root(),
+      ))
         await output.append(rows);
     return await output.finish();
   });
