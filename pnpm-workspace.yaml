@@ -1,6 +1,8 @@
 packages:
   - packages/*
   - examples/*
+  # Its library of models is large. The suite `models` installs, compiles and runs it.
+  - "!examples/semantic-search"
   - docs
   - scripts/node
 # Links the packages to each other. Their manifests name versions and files, because npm reads them, too, when it installs

@@ -41,6 +41,7 @@ export const packageGuides = [
       page("Functions", "functions"),
       page("Differences from Spark", "function-differences"),
       page("UDFs", "udf"),
+      page("Models and APIs", "models"),
       page("Charts", "charts"),
       page("Streaming", "streaming"),
       page("Read and write Kafka", "kafka"),

@@ -274,6 +274,14 @@ export const suites: readonly Suite[] = [
   },
   {
     kind: "interop",
+    name: "models",
+    about: "the example semantic-search with its real model, tasks that stop during inference, and pgvector",
+    program: "scripts/models/check-models.ts",
+    tools: ["micromamba", "openssl"],
+    nightly: "",
+  },
+  {
+    kind: "interop",
     name: "releases",
     about: "the documented programs and the examples of each release, on today's tarballs",
     program: "scripts/installed/check-releases.ts",
