@@ -57,6 +57,8 @@ export function genericSteps<S extends Chunk>(frame: DataFrame<S>): readonly Dat
       .filter((c) => c.total.gt(1))
       .orderBy("n", "text"),
     frame.groupBy("text").sum("id"),
+    frame.filter((c) => c.id.times(2).plus(1).gt(c.id)).agg((c) => ({ next: sum(c.id).plus(1) })),
+    narrow.join(frame, "id", "semi"),
     frame.join(narrow, "id", "anti").filter((c) => c.id.gt(1)),
     frame.join(narrow, "id").filter((c) => c.text.eq("a")),
     frame.join(narrow, (left, right) => left.id.eq(right.id)),
@@ -105,6 +107,7 @@ export function byAnyKey<S extends Shape, K extends keyof S & string>(
     frame.withColumn("one", lit(1)).withColumn("two", lit(2)).orderBy("one"),
     frame.select(key).distinct(),
     frame.drop(key),
+    frame.filter((c) => c[key].isNull()),
   ];
 }
 export const missing = <S extends Chunk>(frame: DataFrame<S>): DataFrame<S> => frame.join(narrow, "id", "anti");
@@ -120,3 +123,10 @@ chunks.mapAsync(async () => ({ vector: Float32Array.of(1) }), Embedded, {
 chunks.mapAsync(async () => ({ vector: [1] }), Embedded, { onError: () => ({ vector: "a" }) });
 // @ts-expect-error: The function returns another row.
 chunks.mapBatches(async () => [{ vectors: [1] }], Embedded);
+
+export const idOf = async <S extends Chunk>(frame: DataFrame<S>): Promise<number | null | undefined> =>
+  (await frame.collectJson())[0]?.id;
+export const present = <S extends Chunk>(frame: DataFrame<S>, key: keyof S & string): DataFrame<S> =>
+  frame.filter((c) => c[key].isNotNull());
+const totalOf = <S extends Chunk>(frame: DataFrame<S>) => frame.agg((c) => ({ total: sum(c.id) }));
+export const totals: { total: bigint | null }[] = await totalOf(wide).collect();

@@ -43,7 +43,7 @@ export type {
   ShowOptions,
 } from "./frame/data-frame.ts";
 export type { Column } from "./frame/columns/column.ts";
-export type { InputRow, Literal, Row, RowOf, Shape } from "./frame/columns/column-types.ts";
+export type { RowInput, Literal, Row, RowOf, Shape } from "./frame/columns/column-types.ts";
 export type { Gaps } from "./frame/statistics/gaps.ts";
 export type { StateColumns, StateGroup, StateUpdate, UpdateState } from "./frame/computed/keyed-state.ts";
 export type { GroupedFrame, OpenPivotedFrame, PivotedFrame } from "./frame/groups/grouped-frame.ts";

@@ -12,7 +12,7 @@ import type {
   Shape,
   Valued,
   ValueIn,
-  AnyShape,
+  Visible,
   Constraint,
   ValueAt,
   IsUndeclared,
@@ -102,7 +102,17 @@ export interface ExplainOptions extends QueryOptions {
 /** Columns of a frame by name, for use in expressions. */
 export type Columns<S> = ColumnsWithin<S, Constraint<S>>;
 
-type ColumnsWithin<S, C> = C extends unknown ? KnownColumns<unknown extends C ? S : C> : never;
+type ColumnsWithin<S, C> = C extends unknown
+  ? IsUndeclared<C> extends true
+    ? KnownColumns<S>
+    : GenericColumns<S, C>
+  : never;
+
+/** A generic column keeps its exact type. Its arithmetic and its operands are those of the constraint `C`. */
+type GenericColumns<S, C> = {
+  readonly [K in keyof C & string]: Pick<Column<C[K], K>, "times" | "div" | "mod" | "plus" | "minus">;
+} & { readonly [K in keyof S & string]: Column<S[K], K> } & { readonly [K in keyof C & string]: Column<C[K], K> };
+
 type KnownColumns<S> =
   IsUndeclared<S> extends true
     ? { readonly [name: string]: Column<never> }
@@ -130,9 +140,7 @@ export type Unknown<V> = [V] extends [never] ? unknown : V;
 /** Columns of a selection. */
 export type Selected<S, A extends readonly unknown[]> = SelectedWithin<S, A, Constraint<S>>;
 
-type SelectedWithin<S, A extends readonly unknown[], C> = C extends unknown
-  ? KnownSelected<unknown extends C ? S : C, A>
-  : never;
+type SelectedWithin<S, A extends readonly unknown[], C> = C extends unknown ? KnownSelected<Visible<S, C>, A> : never;
 type KnownSelected<S, A extends readonly unknown[]> = Flat<{ [E in A[number] as ItemName<S, E>]: ItemValue<S, E> }>;
 
 /** Expressions by the names of the new columns. */
@@ -166,7 +174,7 @@ export type JoinedWith<L, R, K extends PropertyKey, H extends JoinHow, X extends
   : JoinedWithin<L, R, K, H, X, Constraint<L>>;
 
 type JoinedWithin<L, R, K extends PropertyKey, H extends JoinHow, X extends Suffixes, B> = B extends unknown
-  ? KnownJoin<unknown extends B ? L : B, R, K, H, X> & {}
+  ? KnownJoin<Visible<L, B>, R, K, H, X> & {}
   : never;
 
 type KnownJoin<
@@ -202,7 +210,9 @@ export type Joined<L, R, K extends PropertyKey, H extends JoinHow> = string exte
     >;
 
 /** Names that both sides have, with comparable types. */
-export type JoinKey<L, R> = KnownKey<L, R> | (keyof KeysWithin<Constraint<L>, R> & string);
+export type JoinKey<L, R> =
+  | KnownKey<L, R>
+  | ((keyof KeysWithin<Constraint<L>, R> | keyof KeysWithin<Constraint<R>, L>) & string);
 
 type KeysWithin<B, R> = B extends unknown ? Record<unknown extends B ? never : KnownKey<B, R>, true> : never;
 type KnownKey<L, R> = string extends keyof L | keyof R
@@ -260,7 +270,7 @@ export type SortItem<S> = (keyof S & string) | OrderKey | Named<unknown, string>
  */
 export interface DataFrame<
   /** @ts-ignore A frame is immutable, and so covariant. The compiler cannot verify that through conditional types. */
-  out S extends Shape = AnyShape,
+  out S extends Shape = Shape,
 >
   extends AnyFrame, FrameTransformations<S>, FrameResults<S>, AsyncIterable<RowOf<S>> {
   readonly [shapeType]: S;

@@ -1,7 +1,7 @@
 import type * as Arrow from "apache-arrow";
 import type { Rdd } from "../rdd/rdd.ts";
 import type { Schema } from "../plan/data-type.ts";
-import type { JsonOf, Plain, RowOf, Shape, InputRow, ValueAt } from "./columns/column-types.ts";
+import type { JsonOf, Plain, RowOf, Shape, RowInput, ValueAt } from "./columns/column-types.ts";
 import type { FrameSource } from "./session/frame-source.ts";
 import type { FrameWriter } from "./io/frame-writer.ts";
 import type { AsyncCall, MapAsyncOptions, MapBatchesAsyncOptions, MapBatchesOptions } from "./computed/map-async.ts";
@@ -224,7 +224,7 @@ export interface FrameResults<S extends Shape> {
    * await sizes.collect(); // => [{ size: 3 }]
    */
   mapBatches<R extends Shape>(
-    fn: (rows: readonly RowOf<S>[]) => Iterable<InputRow<R>> | Promise<Iterable<InputRow<R>>>,
+    fn: (rows: readonly RowOf<S>[]) => Iterable<RowInput<R>> | Promise<Iterable<RowInput<R>>>,
     schema: Struct<R>,
     options?: MapBatchesOptions,
   ): DataFrame<R>;
@@ -242,9 +242,9 @@ export interface FrameResults<S extends Shape> {
    * await prices.collect(); // => [{ price: 10 }, { price: 30 }, { price: 50 }]
    */
   mapAsync<R extends Shape>(
-    fn: (row: RowOf<S>, call: AsyncCall) => Promise<InputRow<R>> | InputRow<R>,
+    fn: (row: RowOf<S>, call: AsyncCall) => Promise<RowInput<R>> | RowInput<R>,
     schema: Struct<R>,
-    options?: MapAsyncOptions<RowOf<S>, InputRow<R>>,
+    options?: MapAsyncOptions<RowOf<S>, RowInput<R>>,
   ): DataFrame<R>;
   /**
    * Like `mapAsync`, with several rows in each call. The function can return any number of rows.
@@ -257,9 +257,9 @@ export interface FrameResults<S extends Shape> {
    * await sizes.collect(); // => [{ size: 3 }]
    */
   mapBatchesAsync<R extends Shape>(
-    fn: (rows: readonly RowOf<S>[], call: AsyncCall) => Promise<Iterable<InputRow<R>>>,
+    fn: (rows: readonly RowOf<S>[], call: AsyncCall) => Promise<Iterable<RowInput<R>>>,
     schema: Struct<R>,
-    options?: MapBatchesAsyncOptions<readonly RowOf<S>[], Iterable<InputRow<R>>>,
+    options?: MapBatchesAsyncOptions<readonly RowOf<S>[], Iterable<RowInput<R>>>,
   ): DataFrame<R>;
   /**
    * Runs the query and returns its rows as an RDD. The rows are in memory.

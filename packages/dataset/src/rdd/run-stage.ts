@@ -1,5 +1,4 @@
 import type { TaskContext, TaskOutput } from "@tutti/runtime";
-import { assert } from "@tutti/stdx";
 import { withWarningNotes } from "../base/task-warnings.ts";
 import { watchTask } from "../base/watch-task.ts";
 import { withAccumulators } from "./accumulator.ts";
@@ -8,7 +7,7 @@ import { registerPairChecks } from "./pair.ts";
 import { openPipeline } from "./pipeline.ts";
 import type { StageProgram } from "./program.ts";
 import { batchesOf } from "./read-source.ts";
-import { withOwnRows } from "./stage-access.ts";
+import { withOwnRows, branchOfTask } from "./stage-access.ts";
 
 /**
  * Runs a task of an RDD stage: source → steps → sink, batch by batch.
@@ -16,7 +15,7 @@ import { withOwnRows } from "./stage-access.ts";
  */
 export async function runRddStage(context: TaskContext): Promise<TaskOutput> {
   registerPairChecks();
-  const { sink, branches, readOnlyInputs } = context.args as StageProgram;
+  const { sink, branches } = context.args as StageProgram;
   const mayWait =
     ["file", "frame"].includes(sink.kind) ||
     branches.some(({ source }) => ["text", "objects", "files", "parquet", "frame"].includes(source.kind));
@@ -24,9 +23,7 @@ export async function runRddStage(context: TaskContext): Promise<TaskOutput> {
   // A remote store may retry a request for many seconds, and a query may wait for admission.
   const stopWatching = mayWait ? watchTask(context, () => ended.abort()) : undefined;
   try {
-    return await withWarningNotes(() =>
-      withAccumulators(() => runProgram(withOwnRows(context, readOnlyInputs), ended.signal)),
-    );
+    return await withWarningNotes(() => withAccumulators(() => runProgram(withOwnRows(context), ended.signal)));
   } finally {
     stopWatching?.();
   }
@@ -34,8 +31,7 @@ export async function runRddStage(context: TaskContext): Promise<TaskOutput> {
 
 async function runProgram(context: TaskContext, signal: AbortSignal): Promise<TaskOutput> {
   const program = context.args as StageProgram;
-  const branch = program.branches.findLast((one) => one.first <= context.partition && one.partitionCount > 0);
-  assert(branch !== undefined, "every partition of a stage lies in a branch");
+  const branch = branchOfTask(context);
   const output = await openOutput(program.sink, context, signal);
   try {
     const pipeline = openPipeline(branch, context, output.loopSink);

@@ -1,5 +1,6 @@
 import { copyRows, type AnyFunction, type TaskContext } from "@tutti/runtime";
 import { assert } from "@tutti/stdx";
+import type { StageProgram, Branch } from "./program.ts";
 
 /** Returns the closure at a position of the program. */
 export function closureAt(context: TaskContext, index: number): AnyFunction {
@@ -26,15 +27,26 @@ export function* elementsOf<T>(blocks: Iterable<readonly unknown[]>): Generator<
 }
 
 /** Returns a context whose rows the task may change. Only tasks in process, which have no memory budget, get the stored rows themselves. */
-export function withOwnRows(context: TaskContext, readOnlyInputs: readonly number[] = []): TaskContext {
+export function withOwnRows(context: TaskContext): TaskContext {
   if (context.memory !== undefined) return context;
-  const copying = (blocks: Iterable<readonly unknown[]>): Iterable<readonly unknown[]> => ({
+  const { readOnlyInputs = [] } = context.args as StageProgram;
+  const source = branchOfTask(context).source;
+  const unpacked = source.kind === "combined" ? [source.input] : source.kind === "cogrouped" ? source.inputs : [];
+  const copying = (blocks: Iterable<readonly unknown[]>, index: number): Iterable<readonly unknown[]> => ({
     *[Symbol.iterator]() {
-      for (const block of blocks) yield* copyRows(block);
+      for (const block of blocks) yield* copyRows(block, unpacked.includes(index));
     },
   });
   return {
     ...context,
-    inputs: context.inputs.map((blocks, index) => (readOnlyInputs.includes(index) ? blocks : copying(blocks))),
+    inputs: context.inputs.map((blocks, index) =>
+      (blocks as readonly unknown[]).length === 0 || readOnlyInputs.includes(index) ? blocks : copying(blocks, index),
+    ),
   };
+}
+
+export function branchOfTask({ args, partition }: TaskContext): Branch {
+  const branch = (args as StageProgram).branches.findLast((one) => one.first <= partition && one.partitionCount > 0);
+  assert(branch !== undefined, "every partition of a stage lies in a branch");
+  return branch;
 }

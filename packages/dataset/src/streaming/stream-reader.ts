@@ -4,7 +4,7 @@ import { deepCopy } from "../base/deep-copy.ts";
 import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
 import { shorten } from "../base/shorten.ts";
 import { isRemote, plainName } from "../files/location.ts";
-import type { AnyFrame, Row, Shape, InputRow } from "../frame/columns/column-types.ts";
+import type { AnyFrame, Row, Shape, RowInput } from "../frame/columns/column-types.ts";
 import { struct, t, type Struct } from "../frame/columns/schema.ts";
 import { createFrame, sessionOf } from "../frame/data-frame-handle.ts";
 import type { DataFrame } from "../frame/data-frame.ts";
@@ -75,7 +75,7 @@ export interface StreamReader<S extends Shape = Row> {
   /** Reads rows from a source that knows its columns, such as `kafkaSource`. */
   from<R extends Shape>(source: StreamSource & { readonly columns: Struct<R> }): DataFrame<R>;
   /** Reads rows from an async iterable, from a table such as `deltaTable`, or from your own source. */
-  from(rows: AsyncIterable<InputRow<S>> | StreamSource | AnyTableSource): DataFrame<S>;
+  from(rows: AsyncIterable<RowInput<S>> | StreamSource | AnyTableSource): DataFrame<S>;
   /** Reads the rows of a table of the warehouse or the cluster, and those that it gets later. It needs no `schema`. */
   table(name: string): DataFrame<S>;
   /** Creates a stream whose rows the program adds. */
@@ -89,7 +89,7 @@ export interface StreamQueue<S extends Shape> {
   /** The stream of the added rows. */
   readonly frame: DataFrame<S>;
   /** Adds rows to the stream. */
-  add(...rows: readonly InputRow<S>[]): void;
+  add(...rows: readonly RowInput<S>[]): void;
   /** Declares that no more rows will follow, so that the query ends. */
   end(): void;
 }

@@ -10,19 +10,29 @@ const treeObjectsMax = 256;
 /**
  * Yields copies of the rows of a block, which a function in this thread may change as it may on another one. Values that cannot be sent
  * to a thread, such as instances of classes and functions, are not copied.
+ * `isUnpacked`: the rows are pairs, of which functions see only the keys and the values.
  * @internal
  */
-export function* copyRows(rows: readonly unknown[]): Generator<readonly unknown[]> {
+export function* copyRows(rows: readonly unknown[], isUnpacked: boolean = false): Generator<readonly unknown[]> {
+  if (isUnpacked ? areFlatPairs(rows) : arePrimitives(rows)) return yield rows;
   const copier = new RowCopier();
-  const isPlain = arePlainTuples(rows);
-  for (let first = 0; first < rows.length; first += chunkRows) {
-    const chunk = rows.slice(first, first + chunkRows);
-    for (let index = chunk.findIndex(isObject); index >= 0 && index < chunk.length; index += 1) {
-      const row = chunk[index];
-      if (isObject(row)) chunk[index] = copier.copyRow(row, isPlain);
-    }
-    yield chunk;
+  const isPlain = isUnpacked || arePlainTuples(rows);
+  const copyOf = (row: unknown): unknown => (isObject(row) ? copier.copyRow(row, isPlain) : row);
+  for (let first = 0; first < rows.length; first += chunkRows) yield rows.slice(first, first + chunkRows).map(copyOf);
+}
+
+/** Plain loops here and below, because callbacks cost more than their work. */
+function arePrimitives(rows: readonly unknown[]): boolean {
+  for (let index = 0; index < rows.length; index += 1) if (typeof rows[index] === "object") return false;
+  return true;
+}
+
+function areFlatPairs(rows: readonly unknown[]): boolean {
+  for (let index = 0; index < rows.length; index += 1) {
+    const pair = rows[index];
+    if (!Array.isArray(pair) || isObject(pair[0]) || isObject(pair[1])) return false;
   }
+  return true;
 }
 
 /** Copies the arguments of a call, except for the buffers that it moves. */

@@ -7,22 +7,28 @@ declare const frameMark: unique symbol;
 
 /** Column types of a frame by name. Integers with at most 32 bits are {@link Int}. */
 // oxlint-disable-next-line typescript/no-explicit-any -- An interface fits an index signature only if that has the type `any`.
-export type Shape = { readonly [name: string]: any };
-
-/** Columns of a plain `DataFrame`, which every frame fits. The symbols tell {@link ValueAt} that the values are unknown. */
-export type AnyShape = { readonly [name: string | symbol]: Shape[string] };
+export type Shape = { readonly [name: string | symbol]: any };
 
 /** A type of its own, because within a constraint the compiler takes both branches of `string extends keyof S`. */
 export type IsUndeclared<S> = string extends keyof S ? true : false;
 
-/** The type of a column. */
-export type ValueAt<S, K extends keyof S> = symbol extends keyof S ? unknown : S[K];
+/** The type of a column. The `any` of {@link Shape}, which its symbols tell from that of a user, is `unknown`. */
+export type ValueAt<S, K extends keyof S, V = S[K]> = V extends unknown
+  ? IsOfShape<S, V> extends true
+    ? unknown
+    : V
+  : never;
+
+type IsOfShape<S, V> = unknown extends V ? (symbol extends keyof { [K in keyof S as K]: true } ? true : false) : false;
 
 /**
  * Is `any` for each known type, and has the constraint of a type parameter `S`. The compiler evaluates a type that distributes over it
  * with that constraint, so generic functions see their columns. Distributing over `S` itself would split a union of row types.
  */
 export type Constraint<S> = [S] extends [unknown] ? Shape[string] : S;
+
+/** The constraint `C` of `S` if it declares columns, and else `S` itself. */
+export type Visible<S, C> = string extends keyof C ? S : C;
 
 /** Rows of a frame without declared columns. */
 export type Row = { readonly [name: string]: unknown };
@@ -56,7 +62,22 @@ export type Moment = Date | Timestamp;
 type Kin<V> = V extends Numeric ? Numeric : V extends Moment ? Moment : V extends boolean ? boolean : V;
 
 /** Values that can be compared with a value of type `V`. */
-export type Operand<V> = [V] extends [never]
+export type Operand<V> = KnownOperand<V> | GenericLiteral<V>;
+
+/** Numbers or strings, if the constraint of a generic `V` has them. They are keys, because only `keyof` accepts values by a constraint. */
+type GenericLiteral<V> = keyof LiteralsWithin<Constraint<V>>;
+type LiteralsWithin<C> = C extends unknown ? Record<LiteralFor<C>, true> : never;
+type LiteralFor<C> = 0 extends 1 & C
+  ? never
+  : null extends C
+    ? number | string
+    : C extends Numeric
+      ? number
+      : C extends string
+        ? string
+        : never;
+
+type KnownOperand<V> = [V] extends [never]
   ? Literal | Valued<unknown>
   : Kin<NonNullable<V>> | Valued<Kin<NonNullable<V>> | null>;
 
@@ -89,7 +110,9 @@ export type NumericOperand<V> = [V] extends [never] ? Numeric | Valued<unknown> 
  * Values that can be added to a value of type `V`: numbers to numbers, and intervals to dates, timestamps and
  * intervals.
  */
-export type Addend<V> = [V] extends [never]
+export type Addend<V> = KnownAddend<V> | (GenericLiteral<V> & number);
+
+type KnownAddend<V> = [V] extends [never]
   ? Numeric | Interval | Valued<unknown>
   : NonNullable<V> extends Date
     ? Interval | number | Valued<Interval | Int | null>
@@ -100,7 +123,9 @@ export type Addend<V> = [V] extends [never]
 /**
  * Values that can be subtracted from a value of type `V`: like {@link Addend}, and dates or timestamps from each other.
  */
-export type Subtrahend<V> = [V] extends [never]
+export type Subtrahend<V> = KnownSubtrahend<V> | (GenericLiteral<V> & number);
+
+type KnownSubtrahend<V> = [V] extends [never]
   ? Addend<V> | Moment
   : NonNullable<V> extends Moment
     ? Addend<V> | Moment | Valued<Moment | null>
@@ -201,8 +226,13 @@ type PlainValue<V> = V extends Int
 /** Rows of a frame. */
 export type RowOf<S> = RowWithin<S, Constraint<S>>;
 
-type RowWithin<S, C> = C extends unknown ? KnownRow<unknown extends C ? S : C> : never;
+type RowWithin<S, C> = C extends unknown
+  ? IsUndeclared<C> extends true
+    ? KnownRow<S>
+    : PlainRow<S> & PlainRow<C>
+  : never;
 type KnownRow<S> = IsUndeclared<S> extends true ? Row : { -readonly [K in keyof S]: Plain<S[K]> };
+type PlainRow<S> = { -readonly [K in keyof S]: Plain<S[K]> };
 
 /** Typed arrays that are never bytes. */
 export type NumberArray = Float32Array | Float64Array | Uint32Array | IntArray;
@@ -225,7 +255,7 @@ export type InputValue<V> = V extends Int
           : V;
 
 /** A row that a program passes to a frame. A typed array can take the place of an array. */
-export type InputRow<S> = RowOf<S> | InputValue<S extends infer T ? T : never>;
+export type RowInput<S> = RowOf<S> | InputValue<S extends infer T ? T : never>;
 
 /** Shows an intersection as a single object type. */
 export type Flat<T> = { readonly [K in keyof T]: T[K] } & {};

@@ -1,4 +1,4 @@
-import type { RowOf, Shape, InputRow } from "../columns/column-types.ts";
+import type { RowOf, Shape, RowInput } from "../columns/column-types.ts";
 import type { Struct } from "../columns/schema.ts";
 import type { Timestamp } from "../rows/values.ts";
 
@@ -19,9 +19,9 @@ export interface StateGroup<S extends Shape, K, T extends Shape> {
 /** The answer of the function of `mapWithState`. */
 export interface StateUpdate<T extends Shape, R extends Shape> {
   /** The new state of the key. undefined: the key is forgotten. */
-  readonly state?: InputRow<T> | undefined;
+  readonly state?: RowInput<T> | undefined;
   /** Rows to add to the result. Default: none. */
-  readonly rows?: readonly InputRow<R>[];
+  readonly rows?: readonly RowInput<R>[];
   /**
    * Calls the function again at this time if the key has no new rows until then. It is event time if the stream has a watermark,
    * otherwise the time of the clock.

@@ -3,9 +3,9 @@ import type { NumberArray, Numeric, Valued } from "../columns/column-types.ts";
 import type { Column } from "../columns/column.ts";
 
 /** An array column of numbers, its name, or a constant vector. */
-type Vector = Valued<readonly (Numeric | null)[] | null> | string | readonly number[] | NumberArray;
+type VectorArg = Valued<readonly (Numeric | null)[] | null> | string | readonly number[] | NumberArray;
 
-function measure(name: string, ...vectors: readonly Vector[]): Column<number | null> {
+function measure(name: string, ...vectors: readonly VectorArg[]): Column<number | null> {
   const args = vectors.map((one) => (typeof one === "string" ? toColumnExpression(one) : toValueExpression(one)));
   return createColumn({ kind: "call", name, args });
 }
@@ -16,7 +16,7 @@ function measure(name: string, ...vectors: readonly Vector[]): Column<number | n
  * @example vectorCosineSimilarity(array(3, 4), [1, 0]) // => 0.6
  * @spark vector_cosine_similarity
  */
-export function vectorCosineSimilarity(left: Vector, right: Vector): Column<number | null> {
+export function vectorCosineSimilarity(left: VectorArg, right: VectorArg): Column<number | null> {
   return measure("vector_cosine_similarity", left, right);
 }
 
@@ -26,7 +26,7 @@ export function vectorCosineSimilarity(left: Vector, right: Vector): Column<numb
  * @example vectorInnerProduct(array(1, 2), [3, 4]) // => 11
  * @spark vector_inner_product
  */
-export function vectorInnerProduct(left: Vector, right: Vector): Column<number | null> {
+export function vectorInnerProduct(left: VectorArg, right: VectorArg): Column<number | null> {
   return measure("vector_inner_product", left, right);
 }
 
@@ -36,6 +36,6 @@ export function vectorInnerProduct(left: Vector, right: Vector): Column<number |
  * @example vectorL2Distance(array(0, 0), [3, 4]) // => 5
  * @spark vector_l2_distance
  */
-export function vectorL2Distance(left: Vector, right: Vector): Column<number | null> {
+export function vectorL2Distance(left: VectorArg, right: VectorArg): Column<number | null> {
   return measure("vector_l2_distance", left, right);
 }

@@ -5,7 +5,7 @@ import type {
   Row,
   Shape,
   ShapeOfRows,
-  InputRow,
+  RowInput,
   BigIntArray,
   NumberArray,
   RowOf,
@@ -43,12 +43,12 @@ export interface FrameSource {
    * decide the types: numbers are doubles, bigints are 64-bit integers, and dates are instants. The call blocks the event loop while
    * it checks the rows; in a server, use `readRows` for many.
    */
-  createDataFrame<S extends Shape>(rows: Iterable<InputRow<S>>, schema: Struct<S>): DataFrame<S>;
+  createDataFrame<S extends Shape>(rows: Iterable<RowInput<S>>, schema: Struct<S>): DataFrame<S>;
   createDataFrame<R extends object>(rows: Iterable<R>): DataFrame<ShapeOfRows<R>>;
   /** Creates a frame of rows from an async source. It lets the event loop turn, and stores many rows in temporary files. */
-  readRows<S extends Shape>(rows: AsyncIterable<InputRow<S>>, schema: Struct<S>): Promise<DataFrame<S>>;
+  readRows<S extends Shape>(rows: AsyncIterable<RowInput<S>>, schema: Struct<S>): Promise<DataFrame<S>>;
   /** Runs a job and creates a frame of the elements of an RDD, which must be objects. Unlike `toDF`, it runs the job at once. */
-  rddToFrame<S extends Shape>(rdd: Rdd<RowOf<S>> | Rdd<InputRow<S>>, schema: Struct<S>): Promise<DataFrame<S>>;
+  rddToFrame<S extends Shape>(rdd: Rdd<RowOf<S>> | Rdd<RowInput<S>>, schema: Struct<S>): Promise<DataFrame<S>>;
   /** Creates a frame with the column `id`: integers from `start` to `end`, without `end`. Default of `start`: 0. */
   rangeFrame(end: number | bigint): DataFrame<{ readonly id: bigint }>;
   rangeFrame(start: number | bigint, end: number | bigint, step?: number | bigint): DataFrame<{ readonly id: bigint }>;

@@ -82,10 +82,8 @@ function casesOf(row: FunctionEntry): readonly BoundaryCase[] {
   });
 }
 
-/** The functions whose results can be recorded. Spark 4.0 lacks the vector functions. */
-export const recordedFunctions: readonly string[] = functionNames.filter(
-  (name) => !unrecorded.has(name) && !name.startsWith("vector_"),
-);
+/** The functions whose results can be recorded. */
+export const recordedFunctions: readonly string[] = functionNames.filter((name) => !unrecorded.has(name));
 
 /** Returns calls of every function with NULL, empty, negative and boundary arguments. */
 export function generateCases(): readonly BoundaryCase[] {

@@ -12,7 +12,7 @@ export const unrecorded: ReadonlySet<string> = new Set(
     "current_date current_timestamp now localtimestamp",
     // Spark's SQL has no function of this name.
     "nan_to_null assert_not_null time_window session_window product jaro_winkler_similarity",
-    "quote try_to_date",
+    "quote try_to_date vector_cosine_similarity vector_inner_product vector_l2_distance",
     // They need grouping sets or time windows.
     "grouping grouping_id window_time",
   ].flatMap((names) => names.split(" ")),
