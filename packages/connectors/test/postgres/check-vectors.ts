@@ -9,7 +9,7 @@ const Embedded = struct({ text: t.string, vector: t.array(t.float) });
 
 /** Copies a Delta table of embeddings to a server with pgvector, and compares values and measures. */
 export async function checkVectors(directory: string): Promise<void> {
-  const { url, password, psql, close } = await startPostgres(fetchFromConda("pgvector", "0.8.1"));
+  const { url, password, psql, close } = await startPostgres(fetchFromConda("pgvector", "0.8.1", ["postgresql=18"]));
   const tutti = createContext();
   try {
     psql(`CREATE EXTENSION vector; CREATE TABLE chunks (text text, vector vector(384)); CREATE TABLE small (id int PRIMARY KEY, v vector(2), h halfvec(2));

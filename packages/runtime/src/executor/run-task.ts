@@ -43,7 +43,7 @@ export async function runTask(stage: LoadedStage, { blocks, isMetered, ...parts 
       memory: blocks.memory,
       meter: isMetered ? meter : undefined,
     });
-    // Nobody would free the blocks of a task that has outlived its job on a retired thread.
+    // A task on a retired thread may outlive its job, and its blocks would then never be freed.
     await parts.checkpoint();
     const slices = blocks.finish(output.slices);
     const { rowCount, sliceRows, notes = [] } = output;

@@ -81,7 +81,10 @@ export function createThreadPool({ threadsMax, ...limits }: ThreadPoolOptions): 
       }
     }
     if (waiting.length > 0 && all.size === 0) blockedTimer ??= setTimeout(rejectBlocked, blockedMsMax);
-    else blockedTimer = void clearTimeout(blockedTimer);
+    else {
+clearTimeout(blockedTimer);
+blockedTimer = undefined;
+}
   };
 
   const rejectBlocked = (): void => {

@@ -13,7 +13,9 @@ export type Shape = { readonly [name: string | symbol]: any };
 export type IsUndeclared<S> = string extends keyof S ? true : false;
 
 /** The type of a column. The `any` of {@link Shape}, which its symbols tell from that of a user, is `unknown`. */
-export type ValueAt<S, K extends keyof S, V = S[K]> = V extends unknown
+export type ValueAt<S, K extends keyof S> = IsUndeclared<S> extends true ? UndeclaredValue<S, S[K]> : S[K];
+
+type UndeclaredValue<S, V> = V extends unknown
   ? IsOfShape<S, V> extends true
     ? unknown
     : V

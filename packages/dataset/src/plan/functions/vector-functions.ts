@@ -42,7 +42,7 @@ function defineMeasure(
     // Spark 4.0 lacks the functions.
     spark: ([a, b], type) =>
       when(
-        call("!=", call("array_size", a), call("array_size", b)),
+        call("not", call("=", call("array_size", a), call("array_size", b))),
         call("raise_error", `tutti:invalid-value:${rule}`),
         cast(sparkForm(cast(a, arrayOf(doubleType)), cast(b, arrayOf(doubleType))), type),
       ),

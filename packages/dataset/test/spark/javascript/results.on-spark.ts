@@ -1,6 +1,7 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { gzipSync } from "node:zlib";
+import { perThread } from "@tutti/runtime";
 import { afterAll, expect, test } from "vitest";
 import {
   col,
@@ -11,6 +12,9 @@ import {
   t,
   timestamp,
   udf,
+  vectorCosineSimilarity,
+  vectorInnerProduct,
+  vectorL2Distance,
   when,
   type Context,
   type Type,
@@ -227,3 +231,51 @@ test("values of several blobs arrive whole, and their upload is reported", async
   ).toBe(499_500 * 1200);
   expect([...uploads]).toEqual(expect.arrayContaining(["a broadcast", "rows and functions"]));
 });
+
+test("a model runs on batches, and its vectors give the measures of this process", () =>
+  expectSame(async (context) => {
+    const model = perThread(() => [Float32Array.of(3, 4), [0, 0], [1, null], null, Float32Array.of(0.1, 0.7)]);
+    const frame = context.rangeFrame(5).mapBatches(
+      async (rows) => {
+        const vectors = await model();
+        return rows.map(({ id }) => ({ id, isSmall: rows.length <= 2, v: vectors[Number(id)] ?? null }));
+      },
+      struct({ id: t.long, isSmall: t.boolean, v: t.array(t.float.nullable()).nullable() }),
+      { batchSize: 2 },
+    );
+    const measures = [vectorCosineSimilarity, vectorInnerProduct, vectorL2Distance].flatMap((measure, index) => [
+      measure("v", [3, 0.5]).as(`double${index}`),
+      measure("v", Float32Array.of(1, 2)).as(`float${index}`),
+    ]);
+    return [
+      await frame
+        .select("id", "isSmall", ...measures)
+        .orderBy("id")
+        .collect(),
+      await frame
+        .select(vectorInnerProduct("v", [1]))
+        .collect()
+        .catch(({ code }: { code: string }) => code),
+    ];
+  }));
+
+test("mapAsync retries on the executors, and passes a failed row to its handler", () =>
+  expectSame(async (context) => {
+    const seen = new Set<bigint>();
+    const flaky = async ({ id }: { id: bigint }) => {
+      if (id === 1n || seen.size < seen.add(id).size) throw new Error("busy");
+      return { id };
+    };
+    const options = {
+      retriesMax: 1,
+      retryDelayMs: 1,
+      timeoutMs: 60_000,
+      callsPerSecondMax: 100,
+      isRetryable: () => true,
+      onError: () => ({ id: -1n }),
+    };
+    return await context
+      .rangeFrame(3)
+      .mapAsync(flaky, struct({ id: t.long }), options)
+      .collect();
+  }));

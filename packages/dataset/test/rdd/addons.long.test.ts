@@ -11,6 +11,6 @@ test.concurrent.for(
     ["too many retired threads fail new calls until one of them returns", "bound"],
   ].slice(0, scaled(3)),
 )("%s", { timeout: 120_000 }, async ([, way = ""], { expect }) => {
-  const args = ["--conditions=@tutti/source", `${import.meta.dirname}/main.ts`, way];
+  const args = ["--conditions=@tutti/source", `${import.meta.dirname}/addons/main.ts`, way];
   expect((await promisify(execFile)(process.execPath, args)).stdout).toBe("survived\n");
 });
