@@ -36,7 +36,7 @@ export interface PostgresOptions extends ReconnectOptions {
 /** Certificates and keys, as PEM. */
 export interface PostgresTls {
   /** The authority of the server's certificate. Default: those of Node.js. */
-  readonly ca?: string | Uint8Array ;
+  readonly ca?: string | Uint8Array;
   /** The client's certificate, as PEM. */
   readonly cert?: string | Uint8Array;
   /** It is never sent to workers, which take it from the variable `TUTTI_POSTGRES_TLS_KEY`. */
@@ -54,7 +54,9 @@ export type PostgresParameter =
   | Date
   | Timestamp
   | Decimal
-  | Float32Array | Float64Array | readonly PostgresParameter[];
+  | Float32Array
+  | Float64Array
+  | readonly PostgresParameter[];
 
 /** The way to a server. Plain data without secrets. */
 export interface Server {

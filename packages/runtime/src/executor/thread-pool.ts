@@ -82,9 +82,9 @@ export function createThreadPool({ threadsMax, ...limits }: ThreadPoolOptions): 
     }
     if (waiting.length > 0 && all.size === 0) blockedTimer ??= setTimeout(rejectBlocked, blockedMsMax);
     else {
-clearTimeout(blockedTimer);
-blockedTimer = undefined;
-}
+      clearTimeout(blockedTimer);
+      blockedTimer = undefined;
+    }
   };
 
   const rejectBlocked = (): void => {

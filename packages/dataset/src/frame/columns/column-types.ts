@@ -15,11 +15,7 @@ export type IsUndeclared<S> = string extends keyof S ? true : false;
 /** The type of a column. The `any` of {@link Shape}, which its symbols tell from that of a user, is `unknown`. */
 export type ValueAt<S, K extends keyof S> = IsUndeclared<S> extends true ? UndeclaredValue<S, S[K]> : S[K];
 
-type UndeclaredValue<S, V> = V extends unknown
-  ? IsOfShape<S, V> extends true
-    ? unknown
-    : V
-  : never;
+type UndeclaredValue<S, V> = V extends unknown ? (IsOfShape<S, V> extends true ? unknown : V) : never;
 
 type IsOfShape<S, V> = unknown extends V ? (symbol extends keyof { [K in keyof S as K]: true } ? true : false) : false;
 

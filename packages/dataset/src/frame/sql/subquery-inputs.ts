@@ -20,7 +20,9 @@ export function withSubqueryInputs(shape: PlanShape, host: FrameHost): PlanShape
     }
     const one = made as Expression;
     const routine =
-      one.kind === "call" && one.written !== undefined && functionOf(one.name) === undefined
+      one.kind === "call" &&
+      one.written !== undefined &&
+      (functionOf(one.name) === undefined || functionOf(one.name)?.yieldsToUser)
         ? host.sql.functions.get(one.name)
         : undefined;
     if (one.kind === "call" && routine !== undefined && "expand" in routine) return expandCall(routine, one);

@@ -20,6 +20,8 @@ export interface EntryOptions {
   readonly aliases?: readonly string[];
   /** `internal`: a part of other functions. `signed`: its first argument is a trusted signature, so no text can call it. */
   readonly visibility?: "internal" | "signed";
+  /** True if a user's function of this name comes first, because released programs may define one. */
+  readonly yieldsToUser?: true;
   /** When the result can be NULL. Default: if an argument can. */
   readonly nulls?: NullRule;
   readonly volatility?: Volatility | ((args: readonly Resolved[]) => Volatility);

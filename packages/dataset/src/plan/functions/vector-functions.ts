@@ -39,6 +39,7 @@ function defineMeasure(
   return defineFunction(name, ["array array", resultOf, sql], {
     nulls: "always",
     coerce: asVectors,
+    yieldsToUser: true,
     // Spark 4.0 lacks the functions.
     spark: ([a, b], type) =>
       when(

@@ -7,6 +7,8 @@ import {
   vectorCosineSimilarity,
   vectorInnerProduct,
   vectorL2Distance,
+  createContext,
+  expr,
 } from "../../../src/index.ts";
 import { openWithFolder } from "../../open-with-folder.ts";
 
@@ -63,4 +65,16 @@ test("Spark SQL has the measures, and two vectors of floats give a float", async
   await expect(
     async () => await tutti.sparkSql("SELECT vector_l2_distance(array('a'), array(1))").first(),
   ).rejects.toThrow("arrays of numbers");
+});
+
+test("a program keeps its own function with the name of a measure", async () => {
+  const own = createContext();
+  own.udf.register(
+    "vector_l2_distance",
+    udf([t.int], t.int, (n) => n + 1),
+  );
+  expect(
+    await own.sparkSql("SELECT vector_l2_distance(1) AS n").select(expr("vector_l2_distance(n) AS n")).first(),
+  ).toEqual({ n: 3 });
+  await own.close();
 });

@@ -158,7 +158,7 @@ function linkFunction(session: FrameSession, name: string, names: NameScope): Ev
         expand: () => ({ kind: "literal", value: current.at(position) ?? null }),
       }),
     );
-  if (isBuiltIn(name) || !sql.hasWarehouse) return undefined;
+  if ((isBuiltIn(name) && !functionOf(name)?.yieldsToUser) || !sql.hasWarehouse) return undefined;
   const current = currentDatabaseOf(session, names);
   return async (scope) => {
     const [runner, database] = [await sql.runner(), await loaded(current, scope)];
