@@ -94,6 +94,13 @@ export const guessed: DataFrame<Chunk> = untyped;
 // @ts-expect-error: The values are unknown.
 export const selected: { a: number }[] = await untyped.select("a").collect();
 // @ts-expect-error: The values are unknown.
+export const unpivoted: { a: number }[] = await untyped.unpivot(["a"], ["b"]).collect();
+// @ts-expect-error: The values are unknown.
+export const sets: { a: number | null }[] = await untyped
+  .groupingSets([["a"]])
+  .count()
+  .collect();
+// @ts-expect-error: The values are unknown.
 export const value: number | undefined = (await untyped.first())?.["a"];
 // @ts-expect-error: The frames have different columns.
 chunks.union(wide);

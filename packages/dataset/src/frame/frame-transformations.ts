@@ -331,7 +331,7 @@ export interface FrameTransformations<S extends Shape> {
    */
   groupingSets<const K extends keyof S & string>(
     sets: readonly (readonly K[])[],
-  ): GroupedFrame<S, NullableColumns<Pick<S, K>>>;
+  ): GroupedFrame<S, NullableColumns<{ [N in K]: ValueAt<S, N> }>>;
   /**
    * Aggregates all rows into one.
    * @param aggregates Returns the aggregates by the names of their columns.
@@ -360,7 +360,9 @@ export interface FrameTransformations<S extends Shape> {
     ids: readonly I[],
     values: readonly W[],
     names?: { readonly variable?: V; readonly value?: U },
-  ): DataFrame<Flat<Pick<S, I> & { readonly [K in V]: string } & { readonly [K in U]: ValueAt<S, W> }>>;
+  ): DataFrame<
+    Flat<{ [K in I]: ValueAt<S, K> } & { readonly [K in V]: string } & { readonly [K in U]: ValueAt<S, W> }>
+  >;
 
   /**
    * Names the frame, so that `col("name.column")` means one of its columns, and `"name.*"` all of them. After a join of
