@@ -4,11 +4,11 @@ import { createExecutor } from "@tutti/runtime";
 import { eventually } from "@tutti/testkit";
 import { infer } from "./infer.ts";
 
-const executor = createExecutor({ threads: 1 });
+const way = process.argv[2];
+const executor = createExecutor({ threads: 1, setup: way === "setup" ? [`${import.meta.dirname}/infer.ts`] : [] });
 const words = new Int32Array(new SharedArrayBuffer(8));
 const untilStarted = (count: number): Promise<unknown> =>
   eventually(() => assert.equal(Atomics.load(words, 0), count), 60_000);
-const way = process.argv[2];
 
 if (way === "close" || way === "unawaited") {
   const call = executor
