@@ -26,6 +26,7 @@ export function cassandraTable(options: CassandraOptions): CassandraTable {
   const table: CassandraTable = {
     name: checked.name,
     announcesChanges: true,
+    allowsDryRun: true,
     isUpsert: true,
     open: ({ signal }) => openTable(checked, signal),
     begin: (job) => beginWrite(checked, job),

@@ -50,6 +50,7 @@ export function deltaTable(directory: string, options: DeltaOptions = {}): Delta
     ...createOperations(log, options),
     name: root,
     announcesChanges: true,
+    allowsDryRun: true,
     async history(own = {}) {
       checkLatest(options);
       return await readHistory(root, own);

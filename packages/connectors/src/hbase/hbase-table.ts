@@ -26,6 +26,7 @@ export function hbaseTable(options: HBaseOptions): HBaseTable {
   return {
     name: table.name,
     announcesChanges: true,
+    allowsDryRun: true,
     isUpsert: true,
     open: () => openTable(table, options.schema.schema),
     begin: (job) => beginWrite(table, job),

@@ -27,6 +27,7 @@ export function postgresTable(options: PostgresOptions): PostgresTable {
   const table: PostgresTable = {
     name: checked.name,
     announcesChanges: true,
+    allowsDryRun: true,
     isUpsert: checked.upsertKey !== undefined,
     open: (opening) => openTable(checked, opening),
     lastBatch: (queryId) => readLastBatch(checked, queryId),

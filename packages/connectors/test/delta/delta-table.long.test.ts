@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, renameSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { col, createContext, timestamp, type TableSink } from "@tutti/dataset";
+import { col, createContext, struct, t, timestamp, type TableSink } from "@tutti/dataset";
 import { afterAll, expect, test, vi } from "vitest";
 import { deltaTable } from "../../src/delta/index.ts";
 import { writeCheckpoint } from "../../src/delta/checkpoint.ts";
@@ -183,4 +183,17 @@ test("with uniqueKey, concurrent appends add each key once and change no row", a
   const rows = await tutti.read.from(table).collect();
   expect(rows.map((row) => Object.values(row).join()).sort()).toEqual([",first", "a,first", "b,later", "c,later"]);
   await expect(tutti.rangeFrame(1).write.mode("overwrite").to(table)).rejects.toThrow("uniqueKey cannot be used");
+});
+
+test("a write checks the table before its calls, and builds on the version after them", async () => {
+  const table = deltaTable(path.join(root, "paid"));
+  const createTable = vi.fn(async () => {
+    await tutti.rangeFrame(2).write.to(table);
+    return { id: 7n };
+  });
+  const paid = () => tutti.rangeFrame(1).mapAsync(createTable, struct({ id: t.long })).write;
+  await paid().mode("overwrite").to(table);
+  await expect(paid().to(table)).rejects.toMatchObject({ code: "output-exists", maybeApplied: false });
+  expect(createTable).toHaveBeenCalledOnce();
+  expect(await tutti.read.from(table).collect()).toEqual([{ id: 7n }]);
 });

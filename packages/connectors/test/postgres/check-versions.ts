@@ -11,13 +11,12 @@ export async function checkVersions({ tutti, check, table, psql, url }: Postgres
   await check("an overwrite conflicts with a table that has replaced the one that it read", async () => {
     psql("CREATE TABLE swapped AS SELECT 1 AS id");
     const sink = table({ table: "swapped" });
-    const swap = "DROP TABLE swapped; CREATE TABLE swapped AS SELECT 2 AS id";
-    for (const source of [sink, table({ query: "TABLE swapped" })]) {
-      const { write } = tutti.read.from(source).cache();
-      await rejects(write.mode("overwrite").to(beside(sink, swap)), /conflict/);
-      // The retry begins after the replacement, with the rows from before it.
-      await rejects(write.mode("overwrite").to(sink), /conflict/);
-    }
+    const begin: PostgresTable["begin"] = (job) => {
+      psql("DROP TABLE swapped; CREATE TABLE swapped AS SELECT 2 AS id");
+      return sink.begin(job);
+    };
+    for (const source of [sink, table({ query: "TABLE swapped" })])
+      await rejects(tutti.read.from(source).cache().write.mode("overwrite").to({ name: sink.name, begin }), /conflict/);
   });
   await check(
     "an overwrite conflicts with a new partition, but not with one that it neither reads nor writes",

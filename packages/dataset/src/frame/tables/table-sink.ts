@@ -25,6 +25,11 @@ export interface TableSink<Part = unknown, Result = WrittenTableFile> {
    */
   readonly announcesChanges?: boolean;
   /**
+   * True if `begin` followed by `abort` leaves the table as it was. A write then makes these two calls before it computes steps such as
+   * `mapAsync`, to find a wrong login or column early. The real write always begins after those steps. Default: false.
+   */
+  readonly allowsDryRun?: boolean;
+  /**
    * Returns the last committed batch of a stream. A stream calls it at its start, and fails if its checkpoint is older than the table.
    * undefined: the table has no batch of this stream.
    */
@@ -102,7 +107,7 @@ export interface PendingWrite<Result> {
   readonly isLocal?: boolean;
   /** Makes the rows of these tasks visible. It gets the result of exactly one attempt for each task, and must ignore other attempts. */
   commit(results: readonly Result[]): void | Promise<void>;
-  /** Discards the staged rows. Called if a task or `commit` has failed. */
+  /** Discards the staged rows. Called if a task or `commit` has failed, and at the end of a dry run. */
   abort(): void | Promise<void>;
 }
 

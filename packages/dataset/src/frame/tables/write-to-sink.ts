@@ -65,46 +65,68 @@ async function runWrite(
   const schema = withoutOrigins(resolved.schema);
   const partitionBy = call.partitionBy.map((name) => schema[indexOfName(schema, name)]?.name ?? name);
   const reads = scope.collectReads({ isRetained: false });
-  const timestampMicros = nextTimestampMicros();
-  const job: WriteJob = {
+  const newJob = (): WriteJob => ({
     id: randomUUID(),
     schema,
     mode,
     partitionBy,
-    timestampMicros,
+    timestampMicros: nextTimestampMicros(),
     stream,
     signal,
     beginChange: () => scope.changes.begin(),
     reads: () => reads.list({ forSink: true }),
     hasWorkers: session.host.isRemote?.() === true,
     frames: session.host.frames(),
+  });
+  // The program's functions may cost money and take hours. A write that stayed open meanwhile would have an old version and timestamp.
+  if (sink.allowsDryRun === true && session.needsPreparing(resolved)) {
+    const job: WriteJob = { ...newJob(), beginChange: () => () => undefined };
+    const write = await beginWrite(sink, job);
+    if (write === undefined) return 0;
+    try {
+      const rules = await resolveRules(session, { write, columns: write.schema ?? schema, scope });
+      engine.checkStage?.(resolved.schema, { sink, job, write, rules });
+    } finally {
+      await abortWrite(sink, write);
+    }
+  }
+  const { plan: prepared, run } = await session.prepare(query, resolved);
+  const markCommitted = reads.beginWrite();
+  const finish = (rowCount: number): number => {
+    markCommitted();
+    return rowCount;
   };
   throwIfAborted(signal);
   if (sink.announcesChanges !== true) scope.changes.add();
-  const write: TableWrite<unknown, unknown> | undefined = await callStore(sink, () => sink.begin(job), signal);
-  if (write === undefined) return 0;
-  checkWrite(sink, write);
+  const job = newJob();
+  const write = await beginWrite(sink, job);
+  if (write === undefined) return finish(0);
   try {
     const rules = await resolveRules(session, { write, columns: write.schema ?? schema, scope });
-    // The functions of the program run only after these checks, because their calls may cost money.
-    engine.checkStage?.(resolved.schema, { sink, job, write, rules });
-    const { plan: prepared, run } = await session.prepare(query, resolved);
-    const markCommitted = reads.beginWrite();
     const { results, rowCount } = await engine.stage(prepared, { sink, job, write, rules }, run);
     throwIfAborted(signal);
     // The error of a commit is not replaced by that of the signal, because it may say that the outcome is unknown.
     await callStore(sink, () => write.commit(results));
-    markCommitted();
-    return rowCount;
+    return finish(rowCount);
   } catch (thrown) {
-    await callStore(sink, () => write.abort()).catch((failure: unknown) =>
-      warnOnce(
-        "TUTTI_OPERATION",
-        `${sink.name}: staged rows of a failed write may remain: ${(failure as Error).message}`,
-      ),
-    );
+    await abortWrite(sink, write);
     throw thrown;
   }
+}
+
+async function beginWrite(sink: AnyTableSink, job: WriteJob): Promise<TableWrite<unknown, unknown> | undefined> {
+  const write: TableWrite<unknown, unknown> | undefined = await callStore(sink, () => sink.begin(job), job.signal);
+  if (write !== undefined) checkWrite(sink, write);
+  return write;
+}
+
+async function abortWrite(sink: AnyTableSink, write: TableWrite<unknown, unknown>): Promise<void> {
+  await callStore(sink, () => write.abort()).catch((failure: unknown) =>
+    warnOnce(
+      "TUTTI_OPERATION",
+      `${sink.name}: staged rows of a failed write may remain: ${(failure as Error).message}`,
+    ),
+  );
 }
 
 function checkWrite({ name }: AnyTableSink, write: TableWrite<unknown, unknown>): void {

@@ -102,12 +102,32 @@ test("a write checks its target, its login and its columns before the first call
   await expect(write.json(`${directory}/out`)).rejects.toMatchObject({ code: "output-exists" });
   await expect(write.csv(`${directory}/out`, { singleFile: true })).rejects.toMatchObject({ code: "output-exists" });
   expect(await write.mode("ignore").json(`${directory}/out`)).toMatchObject({ rowCount: 0 });
-  await expect(write.to({ name: "locked", begin: () => Promise.reject(new Error("wrong password")) })).rejects.toThrow(
-    "wrong password",
-  );
+  await expect(
+    write.to({ name: "locked", allowsDryRun: true, begin: () => Promise.reject(new Error("wrong password")) }),
+  ).rejects.toThrow("wrong password");
   const begin = () => ({ directory, schema: struct({ other: t.int }).schema, commit() {}, abort() {} });
-  await expect(write.to({ name: "other", begin })).rejects.toMatchObject({ code: "schema-mismatch" });
+  await expect(write.to({ name: "other", allowsDryRun: true, begin })).rejects.toMatchObject({
+    code: "schema-mismatch",
+  });
   expect(readdirSync(directory)).toEqual(["out"]);
+});
+
+test.each([
+  [false, ["call", "begin", "commit"]],
+  [true, ["begin", "abort", "call", "begin", "commit"]],
+])("no write is open during the calls, with allowsDryRun: %s", async (allowsDryRun, expected) => {
+  const events: string[] = [];
+  const note = (event: string) => () => void events.push(event);
+  const begin = () => {
+    events.push("begin");
+    return { directory, commit: note("commit"), abort: note("abort") };
+  };
+  const sink = { name: "own", allowsDryRun, begin };
+  await ids(1)
+    .mapBatchesAsync(async () => (events.push("call"), []), Id)
+    .write.to(sink);
+  expect(events).toEqual(expected);
+  await expect(ids(1).mapAsync(fail, Id).write.to(sink)).rejects.toMatchObject({ maybeApplied: false });
 });
 
 test("a limit after the step warns before the first call, also after projections", async () => {
