@@ -54,3 +54,9 @@ test("a call in process changes a copy of its argument", async () => {
   expect([await executor.submit((own: number[]) => own.push(2), list), list]).toEqual([2, [1]]);
   await executor.close();
 });
+
+test("an object with a method stays itself", () => {
+  const counter = { n: 0, add: (): number => (counter.n += 1) };
+  expect(copied(counter)[0]).toBe(counter);
+  expect(copied(new Set([counter]))[0]?.has(counter)).toBe(true);
+});

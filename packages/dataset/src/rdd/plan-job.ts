@@ -167,6 +167,7 @@ class Planner {
       })),
       sink: end.sink,
       readOnlyInputs: stage.readOnlyInputs,
+      readsStages: stage.inputs.some((input) => "from" in input),
     };
     const { rowsWanted, module } = this.#options;
     const id = this.stages.length;

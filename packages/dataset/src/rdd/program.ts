@@ -11,6 +11,8 @@ export interface StageProgram {
   readonly sink: Sink;
   /** Inputs whose rows no function changes, so that tasks in process need no copies. */
   readonly readOnlyInputs?: readonly number[];
+  /** False if all inputs are rows that the program has passed. */
+  readonly readsStages?: boolean;
 }
 
 /** Reads a source and runs steps, for some partitions of a stage. */

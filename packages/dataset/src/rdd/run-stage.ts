@@ -3,11 +3,12 @@ import { withWarningNotes } from "../base/task-warnings.ts";
 import { watchTask } from "../base/watch-task.ts";
 import { withAccumulators } from "./accumulator.ts";
 import { openOutput } from "./open-output.ts";
+import { withOwnRows } from "./own-rows.ts";
 import { registerPairChecks } from "./pair.ts";
 import { openPipeline } from "./pipeline.ts";
 import type { StageProgram } from "./program.ts";
 import { batchesOf } from "./read-source.ts";
-import { withOwnRows, branchOfTask } from "./stage-access.ts";
+import { branchOfTask } from "./stage-access.ts";
 
 /**
  * Runs a task of an RDD stage: source → steps → sink, batch by batch.
@@ -23,7 +24,9 @@ export async function runRddStage(context: TaskContext): Promise<TaskOutput> {
   // A remote store may retry a request for many seconds, and a query may wait for admission.
   const stopWatching = mayWait ? watchTask(context, () => ended.abort()) : undefined;
   try {
-    return await withWarningNotes(() => withAccumulators(() => runProgram(withOwnRows(context), ended.signal)));
+    return await withWarningNotes(() =>
+      withAccumulators(() => withOwnRows(context, (own) => runProgram(own, ended.signal))),
+    );
   } finally {
     stopWatching?.();
   }

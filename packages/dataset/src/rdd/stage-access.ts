@@ -1,4 +1,4 @@
-import { copyRows, type AnyFunction, type TaskContext } from "@tutti/runtime";
+import type { AnyFunction, TaskContext } from "@tutti/runtime";
 import { assert } from "@tutti/stdx";
 import type { StageProgram, Branch } from "./program.ts";
 
@@ -24,25 +24,6 @@ export function rowsAt(context: TaskContext, index: number): unknown[] {
 /** Returns the elements of blocks, and reads each block when it is needed. */
 export function* elementsOf<T>(blocks: Iterable<readonly unknown[]>): Generator<T> {
   for (const block of blocks) yield* block as readonly T[];
-}
-
-/** Returns a context whose rows the task may change. Only tasks in process, which have no memory budget, get the stored rows themselves. */
-export function withOwnRows(context: TaskContext): TaskContext {
-  if (context.memory !== undefined) return context;
-  const { readOnlyInputs = [] } = context.args as StageProgram;
-  const source = branchOfTask(context).source;
-  const unpacked = source.kind === "combined" ? [source.input] : source.kind === "cogrouped" ? source.inputs : [];
-  const copying = (blocks: Iterable<readonly unknown[]>, index: number): Iterable<readonly unknown[]> => ({
-    *[Symbol.iterator]() {
-      for (const block of blocks) yield* copyRows(block, unpacked.includes(index));
-    },
-  });
-  return {
-    ...context,
-    inputs: context.inputs.map((blocks, index) =>
-      (blocks as readonly unknown[]).length === 0 || readOnlyInputs.includes(index) ? blocks : copying(blocks, index),
-    ),
-  };
 }
 
 export function branchOfTask({ args, partition }: TaskContext): Branch {

@@ -84,3 +84,23 @@ test("a later step does not change the state of a stream", () =>
       .map(([, state]) => (state.n *= 100));
     return [await (await counts.rddOf(0)).collect(), await (await counts.rddOf(1)).collect()];
   }));
+
+test("a merge on the driver does not change the rows that tasks only read", () =>
+  expectSameEverywhere(async (tutti) => {
+    const rdd = tutti.parallelize(items(), { partitionCount: 2 });
+    await rdd.aggregate(items()[0]!, { add: (_, item) => item, merge: (_, item) => change(item) });
+    return await rdd.collect();
+  }));
+
+test("in process, functions that only read see the objects of the program", async () => {
+  const given = items();
+  const [rdd, chosen] = [contexts[0]!.parallelize(given), new Set([given[1]])];
+  expect(await rdd.filter((item) => chosen.has(item)).first()).toBe(given[1]);
+  expect(
+    await rdd
+      .persist()
+      .cartesian(rdd)
+      .filter(([left, right]) => left === right)
+      .count(),
+  ).toBe(4);
+});

@@ -9,7 +9,7 @@ const treeObjectsMax = 256;
 
 /**
  * Yields copies of the rows of a block, which a function in this thread may change as it may on another one. Values that cannot be sent
- * to a thread, such as instances of classes and functions, are not copied.
+ * to a thread, such as functions, instances of classes and objects with methods, are not copied.
  * `isUnpacked`: the rows are pairs, of which functions see only the keys and the values.
  * @internal
  */
@@ -85,6 +85,7 @@ class RowCopier {
     for (const key in copy) {
       keyCount += 1;
       const part = copy[key];
+      if (typeof part === "function") return record;
       if (isObject(part)) copy[key] = this.#copyTree(part, depth + 1);
     }
     return keyCount <= recordKeysMax && keyCount === Object.getOwnPropertyNames(record).length
@@ -116,7 +117,8 @@ const typedArrayPrototype: unknown = Object.getPrototypeOf(Uint8Array.prototype)
 function startCopy(value: object): object | undefined {
   if (types.isProxy(value)) return undefined;
   const prototype = Object.getPrototypeOf(value) as object | null;
-  if (prototype === Object.prototype || prototype === null) return Object.create(prototype) as object;
+  if (prototype === Object.prototype || prototype === null)
+    return hasMethod(value) ? undefined : (Object.create(prototype) as object);
   if (prototype === Array.prototype) return (value as unknown[]).slice();
   if (prototype === Map.prototype) return new Map();
   if (prototype === Set.prototype) return new Set();
@@ -125,6 +127,11 @@ function startCopy(value: object): object | undefined {
   if (prototype === Buffer.prototype) return Buffer.from(value as Buffer);
   if (prototype === DataView.prototype) return structuredClone(value);
   return Object.getPrototypeOf(prototype) === typedArrayPrototype ? (value as Uint8Array).slice() : undefined;
+}
+
+/** A method may refer to its object by a variable, and so would not see a copy. */
+function hasMethod(record: object): boolean {
+  return Object.keys(record).some((key) => typeof Object.getOwnPropertyDescriptor(record, key)?.value === "function");
 }
 
 function fillCopy(copy: object, value: object, copyOf: (part: unknown) => unknown): void {
