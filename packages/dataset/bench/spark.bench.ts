@@ -48,6 +48,7 @@ export const benchmark: Benchmark = {
       {
         ...shared,
         name: "three columns as arrays",
+        targetRatioMax: 1,
         async runOurs() {
           const { id = [] } = (await frame().toColumns()) as Readonly<Record<string, ArrayLike<unknown>>>;
           return id.length + Number(id[id.length - 1]);

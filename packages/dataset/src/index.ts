@@ -97,6 +97,16 @@ export type {
   WrittenTableFile,
 } from "./frame/tables/table-sink.ts";
 export type { TableVersion } from "./base/table-reads.ts";
+export type {
+  SparkCluster,
+  SparkDataSource,
+  SparkOpenTable,
+  SparkSave,
+  SparkScan,
+  SparkTable,
+  SparkWriteInput,
+  SparkWriter,
+} from "./frame/tables/spark-table.ts";
 export type { FilterOperator, FilterValue, TableFilter } from "./frame/tables/table-filter.ts";
 export type { ModuleFunction, Secrets, TableTask, TaskCode } from "./frame/tables/task-code.ts";
 export type { SaveMode } from "./files/save-mode.ts";

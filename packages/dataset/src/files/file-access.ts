@@ -55,6 +55,8 @@ export interface FileAccess {
   readonly hasAtomicWrites?: boolean;
   /** Renames atomically. Rejects with `output-exists` instead of replacing a directory that is not empty. */
   rename(from: string, to: string): Promise<void>;
+  /** Renames several files with one request. undefined: requests are cheap. */
+  readonly renameAll?: (moves: readonly { readonly from: string; readonly to: string }[]) => Promise<void>;
   /** Removes a directory if it is empty. undefined: the store cannot do that in one step. */
   readonly prune?: (directory: string) => Promise<void>;
   /** Removes a file, or a directory with its contents. Does nothing if the name does not exist. */

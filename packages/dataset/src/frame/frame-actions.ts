@@ -289,9 +289,11 @@ export abstract class FrameActions {
     return await this.#run("toColumns", checkQueryOptions("toColumns", given), async (query) => {
       const plan = await this.session.resolve(this.plan, query.scope);
       const parts: ArrayLike<unknown>[][] = plan.schema.map(() => []);
-      // Copies the columns, because the engine may reuse the memory of a chunk.
+      // Copies the columns, because the embedded engine may reuse the memory of a chunk.
       for await (const { columns } of this.#columns(query, plan))
-        columns.forEach((column, index) => parts[index]?.push(copy(column)));
+        columns.forEach((column, index) =>
+          parts[index]?.push(this.session.host.isOnSpark === true ? column : copy(column)),
+        );
       return Object.fromEntries(plan.schema.map(({ name }, index) => [name, joined(parts[index] ?? [])]));
     });
   }
@@ -412,6 +414,8 @@ function joined(parts: readonly ArrayLike<unknown>[]): ArrayLike<unknown> {
     }
     return all;
   }
+  // `concat` copies whole blocks, but the number of its arguments is limited.
+  if (parts.length < 10_000 && parts.every((part) => Array.isArray(part))) return ([] as unknown[]).concat(...parts);
   const all = new Array<unknown>(length);
   let row = 0;
   for (const part of parts) for (let index = 0; index < part.length; index += 1) all[row++] = part[index];

@@ -1,4 +1,4 @@
-import { DatasetError } from "../base/dataset-error.ts";
+import { DatasetError, hasFlag } from "../base/dataset-error.ts";
 import { statusOf } from "../files/commits/directory-tree.ts";
 import type { DataFrame } from "../frame/data-frame.ts";
 import type { FrameSource } from "../frame/session/frame-source.ts";
@@ -62,4 +62,9 @@ async function showResult(
     const rows = options.rowsMax === Infinity ? frame : frame.limit(options.rowsMax);
     await rows.write[format](path, { singleFile: true, ...query, ...(/\.tsv\b/i.test(path) && { separator: "\t" }) });
   }
+}
+
+/** Returns the line for a statement that Ctrl-C has ended. */
+export function canceledText(thrown: unknown): string {
+  return hasFlag(thrown, "maybeApplied") ? "canceled; the write may have been applied" : "canceled";
 }

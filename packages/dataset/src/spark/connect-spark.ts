@@ -1,3 +1,4 @@
+import { userInfo } from "node:os";
 import { env } from "node:process";
 import { checkFlag, checkLoggerMethods, isLoopback } from "@tutti/stdx";
 import { ContextWarnings } from "../base/context-warnings.ts";
@@ -13,7 +14,7 @@ import type { DataFrame } from "../frame/data-frame.ts";
 import { checkSqlDialect } from "../frame/session/create-frame-source.ts";
 import type { SqlDialect } from "../frame/session/frame-host.ts";
 import { timeZoneKey } from "../plan/parse/commands/parse-session.ts";
-import { openChannel, type SparkTls, type SparkToken } from "./channel.ts";
+import { openChannel, type SparkHeaders, type SparkTls, type SparkToken } from "./channel.ts";
 import { clusterFunction, type ClusterFunctions } from "./cluster-function.ts";
 import { parseConnectionString, type SparkAddress } from "./connection-string.ts";
 import { clusterLocator } from "./javascript/cluster-files.ts";
@@ -23,6 +24,7 @@ import { readParquetObjects } from "./javascript/parquet-objects.ts";
 import { SparkExecutor } from "./javascript/spark-executor.ts";
 import { rootOf } from "./run-operation.ts";
 import { createSession, type SparkSession } from "./session.ts";
+import { sessionExists, setSettings, settingOf, trySettings } from "./settings.ts";
 import { createSparkEngine } from "./spark-engine.ts";
 import { SparkQueries, type SparkHost } from "./spark-queries.ts";
 import { createSparkRunner } from "./spark-runner.ts";
@@ -35,13 +37,15 @@ export interface SparkOptions extends JavaScriptOptions, Pick<ContextOptions, "l
    * server is on this machine. Default: the `token` of the address, or the variable `SPARK_CONNECT_AUTHENTICATE_TOKEN`.
    */
   readonly token?: SparkToken;
+  /** Further headers, or a function that returns them for each request, such as an expiring `x-aws-proxy-auth`. They do not turn on TLS. */
+  readonly headers?: SparkHeaders;
   /** Certificates, if those of Node.js are not enough. Sets `use_ssl=true`. */
   readonly tls?: SparkTls;
-  /** Time zone of timestamps, such as `Europe/Berlin`. Default: `UTC`. Spark: `spark.sql.session.timeZone`. */
+  /** Time zone of timestamps, such as `Europe/Berlin`. Default: `UTC`, or that of an existing session of `session_id`. Spark: `spark.sql.session.timeZone`. */
   readonly timeZone?: string;
   /** Options of the session, such as `{ "spark.sql.shuffle.partitions": "400" }`. */
   readonly settings?: Readonly<Record<string, string>>;
-  /** How long a broken connection is tried again before a query ends with `connection-lost`. Default: 60 000. */
+  /** How long a broken connection or a starting cluster is tried again before a query ends with `connection-lost`. Default: 60 000. */
   readonly reconnectMs?: number;
   /** With `spark`, `sql`, `selectExpr` and `filter("…")` work as `sparkSql` does. Default: their text goes to the cluster as it is. */
   readonly sqlDialect?: SqlDialect;
@@ -77,6 +81,7 @@ export interface Spark extends Context, ClusterFunctions {
 const checkSparkOptions: OptionChecker<SparkOptions> = optionChecker<SparkOptions>(
   {
     token: true,
+    headers: true,
     tls: true,
     timeZone: true,
     settings: true,
@@ -134,12 +139,18 @@ async function connect(address: string, options: SparkOptions, warnings: Context
   const parsed = parseConnectionString(address);
   const session = openSession(parsed, options);
   try {
-    const version = await startSession(session, options);
+    const keepsZone =
+      options.timeZone === undefined && parsed.sessionId !== undefined && (await sessionExists(session));
+    const timeZone = (keepsZone ? await settingOf(session, timeZoneKey) : options.timeZone) ?? "UTC";
+    const version = await startSession(session, {
+      ...options.settings,
+      ...(!keepsZone && { [timeZoneKey]: timeZone }),
+    });
     const jar = new JarClient(session, { version, slotCount: await countSlots(session) });
     return createSpark(
       new SparkExecutor({ jar, driver, options, isNear: isLoopback(parsed.host) }),
       version,
-      options,
+      { ...options, timeZone },
       warnings,
     );
   } catch (thrown) {
@@ -148,22 +159,35 @@ async function connect(address: string, options: SparkOptions, warnings: Context
   }
 }
 
-function openSession(parsed: SparkAddress, { token: given, tls, reconnectMs = 60_000 }: SparkOptions): SparkSession {
+function openSession(
+  parsed: SparkAddress,
+  { token: given, headers, tls, reconnectMs = 60_000 }: SparkOptions,
+): SparkSession {
   const token = given ?? parsed.token ?? env["SPARK_CONNECT_AUTHENTICATE_TOKEN"];
   const isSecure = parsed.isSecure || tls !== undefined || (token !== undefined && !isLoopback(parsed.host));
   return createSession({
-    channel: openChannel({ ...parsed, isSecure }, { token, tls }),
-    userId: parsed.userId ?? "tutti",
+    channel: openChannel({ ...parsed, isSecure }, { token, headers, tls }),
+    // The user is part of a session's key, and clients with different logins may share a session.
+    userId: parsed.userId ?? (parsed.sessionId === undefined ? loginName() : "tutti"),
     clientType: parsed.userAgent ?? "tutti",
     sessionId: parsed.sessionId,
     reconnectMs,
   });
 }
 
+function loginName(): string {
+  try {
+    return env["SPARK_USER"] || env["USER"] || userInfo().username;
+  } catch {
+    // The user of a container may have no name.
+    return "tutti";
+  }
+}
+
 const oldestVersion = 4;
 
 /** Checks the server, and gives the session the meaning that frames have everywhere. */
-async function startSession(session: SparkSession, { timeZone = "UTC", settings = {} }: SparkOptions): Promise<string> {
+async function startSession(session: SparkSession, settings: Readonly<Record<string, string>>): Promise<string> {
   const result = await session.analyze({ case: "sparkVersion", value: {} });
   const version = result.case === "sparkVersion" ? result.value.version : "";
   if (Number.parseInt(version, 10) < oldestVersion)
@@ -171,20 +195,14 @@ async function startSession(session: SparkSession, { timeZone = "UTC", settings 
       "invalid-argument",
       `Spark ${oldestVersion} or newer is required, but the server runs Spark ${version}`,
     );
-  const all = {
-    ...settings,
-    "spark.sql.ansi.enabled": "true",
-    "spark.sql.session.timeZone": timeZone,
+  // The shell's environment is only for the variables of its scripts.
+  const given = Object.entries(settings).filter(([key]) => !key.startsWith("env:"));
+  await setSettings(session, { ...Object.fromEntries(given), "spark.sql.ansi.enabled": "true" });
+  await trySettings(session, {
     "spark.sql.execution.arrow.compression.codec": "none",
     // Spark resolves about one step of a frame in each round.
     "spark.sql.analyzer.maxIterations": "1000",
-  };
-  // The shell's environment is only for the variables of its scripts.
-  const pairs = Object.entries(all)
-    .filter(([key]) => !key.startsWith("env:"))
-    .map(([key, value]) => ({ key, value }));
-  const operation = { opType: { case: "set", value: { pairs } } } as const;
-  await session.call((fields) => session.client.config({ ...fields, operation }));
+  });
   return version;
 }
 
@@ -213,13 +231,7 @@ function createSpark(
     warnings,
     checkOpen: session.checkOpen,
     accumulators: sparkHost.accumulators,
-    locator: clusterLocator(async (request, options) => {
-      const {
-        json,
-        parts: [bytes = new Uint8Array()],
-      } = await jar.request<object>(request, options);
-      return { json, bytes };
-    }),
+    locator: clusterLocator(jar.fileRequest),
     openEngine: async () => engine,
     isOnSpark: true,
     sqlDialect,
@@ -227,10 +239,10 @@ function createSpark(
       readsFiles: true,
       writesFiles: sqlWritesFiles === true,
       settings: new Map(Object.entries({ ...settings, [timeZoneKey]: timeZone })),
-      openRunner: async (own) => createSparkRunner(session, own, version),
+      openRunner: async (own) => createSparkRunner(jar, own, version),
     },
     startStream: async (own, ...call) =>
-      (await import("./streams/start-stream.ts")).startStream({ spark: session, queries, frames: own }, ...call),
+      (await import("./streams/start-stream.ts")).startStream({ ...sparkHost, queries, frames: own }, ...call),
   });
   const { source, session: host } = frames;
   const external = <F>(node: object, schema: Struct<unknown> | undefined): F => {

@@ -26,13 +26,14 @@ export function parseConnectionString(text: string): SparkAddress {
   if (Number(port ?? defaultPort) > 65_535 || port === "0")
     throw refused(`the port must be from 1 to 65535, got ${port}`);
   const { token, use_ssl, user_id, user_agent, session_id, ...headers } = parametersOf(parameters);
-  if (use_ssl !== undefined && use_ssl !== "true" && use_ssl !== "false")
+  const ssl = use_ssl?.toLowerCase();
+  if (ssl !== undefined && ssl !== "true" && ssl !== "false")
     throw refused("use_ssl must be true or false in a Spark Connect address");
   checkHeaders(headers);
   return {
     host: withoutBrackets(host),
     port: Number(port ?? defaultPort),
-    isSecure: use_ssl === "true" || (use_ssl === undefined && token !== undefined && !isLoopback(host)),
+    isSecure: ssl === "true" || (ssl === undefined && token !== undefined && !isLoopback(host)),
     ...(token === undefined ? {} : { token }),
     ...(user_id === undefined ? {} : { userId: user_id }),
     ...(user_agent === undefined ? {} : { userAgent: user_agent }),
@@ -64,10 +65,12 @@ function decoded(name: string, value: string): string {
 }
 
 /** Refuses names and values that HTTP cannot send. */
-function checkHeaders(headers: Readonly<Record<string, string>>): void {
+export function checkHeaders(headers: Readonly<Record<string, string>>): void {
+  if (typeof headers !== "object" || headers === null || Symbol.iterator in headers)
+    throw refused("headers must be a plain object of strings, or a function that returns one");
   for (const [name, value] of Object.entries(headers)) {
     if (!/^[\w!#$%&'*+.^`|~-]+$/.test(name)) throw refused(`invalid header name ${JSON.stringify(name)}`);
-    if (!/^[\x20-\x7e]*$/.test(value))
+    if (typeof value !== "string" || !/^[\x20-\x7e]*$/.test(value))
       throw refused(`the value of the header ${name} must contain only printable ASCII characters`);
   }
 }

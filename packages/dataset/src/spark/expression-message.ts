@@ -23,7 +23,7 @@ export function sourceColumn(name: string): ExpressionInit {
 }
 
 /** Quotes a name for Spark's parser. */
-function quoted(name: string): string {
+export function quoted(name: string): string {
   return `\`${name.replaceAll("`", "``")}\``;
 }
 
@@ -35,6 +35,11 @@ export function tableIdentifier(name: string): string {
 
 export function call(functionName: string, ...args: readonly ExpressionInit[]): ExpressionInit {
   return { exprType: { case: "unresolvedFunction", value: { functionName, arguments: [...args] } } };
+}
+
+/** Returns an expression that Spark parses. */
+export function parsed(expression: string): ExpressionInit {
+  return { exprType: { case: "expressionString", value: { expression } } };
 }
 
 export function distinctCall(functionName: string, ...args: readonly ExpressionInit[]): ExpressionInit {

@@ -4,6 +4,6 @@
  * @module
  */
 export { connectSpark, type SourceReadOptions, type Spark, type SparkOptions } from "./connect-spark.ts";
-export type { SparkTls, SparkToken } from "./channel.ts";
+export type { SparkHeaders, SparkTls, SparkToken } from "./channel.ts";
 export type { ClusterFunctions } from "./cluster-function.ts";
 export type { JavaScriptOptions } from "./javascript/javascript-options.ts";

@@ -1,14 +1,18 @@
 import { randomUUID } from "node:crypto";
+import { setTimeout as delay } from "node:timers/promises";
 import type { MessageInitShape } from "@bufbuild/protobuf";
 import { Code, ConnectError } from "@connectrpc/connect";
-import { createBackoff } from "@tutti/stdx";
 import { throwIfAborted } from "../base/aborted.ts";
 import type { QueryOptions } from "../frame/data-frame.ts";
 import { concernsJavaScript, failureOfJavaScript } from "./javascript/task-failure.ts";
 import type { RelationInit } from "./relation.ts";
 import type { SparkSession } from "./session.ts";
 import { failureOf, fromSpark } from "./spark-error.ts";
-import type { ExecutePlanResponse, PlanSchema } from "./wire/base_pb.js";
+import {
+  InterruptRequest_InterruptType as InterruptType,
+  type ExecutePlanResponse,
+  type PlanSchema,
+} from "./wire/base_pb.js";
 import type { CommandSchema } from "./wire/commands_pb.js";
 
 export type PlanInit = MessageInitShape<typeof PlanSchema>;
@@ -45,7 +49,7 @@ export async function* runOperation(
 ): AsyncGenerator<ExecutePlanResponse> {
   throwIfAborted(signal);
   const operationId = randomUUID();
-  const backoff = createBackoff(session.retries, { signal });
+  const retries = session.retries(signal);
   const stopped = new AbortController();
   const stop = (): void => stopped.abort();
   signal?.addEventListener("abort", stop, { once: true });
@@ -69,7 +73,7 @@ export async function* runOperation(
       try {
         for await (const response of open()) {
           isSilent = false;
-          backoff.reset();
+          retries.reset();
           session.observe(response);
           isKnown = true;
           last = response.responseId;
@@ -83,24 +87,50 @@ export async function* runOperation(
           release(session, operationId, last);
         }
         isKnown = true;
-        if (isSilent && !(await backoff.wait())) throw new ConnectError("the server sent no results", Code.Unavailable);
+        if (isSilent) throw new ConnectError("the server sent no results", Code.Unavailable);
       } catch (thrown) {
         throwIfAborted(signal);
         session.checkOpen();
-        const { condition, isBroken } = failureOf(thrown);
-        if (condition === "INVALID_HANDLE.OPERATION_NOT_FOUND" && last === undefined && isKnown) isKnown = false;
-        else if (isBroken && (await backoff.wait())) isKnown = true;
+        const failure = failureOf(thrown);
+        if (failure.condition === "INVALID_HANDLE.OPERATION_NOT_FOUND" && last === undefined && isKnown)
+          isKnown = false;
+        else if (await retries.wait(failure)) isKnown ||= failure.isBroken;
         else {
           throwIfAborted(signal);
-          isEnded = !isBroken;
-          throw failureOfJavaScript(await detailsOf(session, thrown)) ?? fromSpark(thrown);
+          isEnded = !failure.isBroken && failure.credentials === undefined;
+          const details = await detailsOf(session, thrown);
+          throw failureOfJavaScript(details) ?? fromSpark(thrown, details);
         }
       }
     }
   } finally {
     signal?.removeEventListener("abort", stop);
-    if (!isEnded) session.interrupt(operationId);
+    if (!isEnded) await interrupt(session, operationId, { isCommand: plan.opType?.case === "command", isKnown });
     release(session, operationId, undefined);
+  }
+}
+
+const interruptMsMax = 3000;
+
+/** Stops an operation. For a command it waits for the response, because the program may end with the error while Spark would commit. */
+async function interrupt(
+  session: SparkSession,
+  operationId: string,
+  { isCommand, isKnown }: { readonly isCommand: boolean; readonly isKnown: boolean },
+): Promise<void> {
+  const request = {
+    interruptType: InterruptType.OPERATION_ID,
+    interrupt: { case: "operationId", value: operationId },
+  } as const;
+  if (!isCommand) return session.send((fields) => session.client.interrupt({ ...fields, ...request }));
+  const signal = AbortSignal.timeout(interruptMsMax);
+  // The interrupt can overtake the command on the server.
+  for (const delayMs of isKnown ? [0] : [0, 100, 400]) {
+    if (delayMs > 0) await delay(delayMs);
+    const response = await session
+      .call((fields) => session.client.interrupt({ ...fields, ...request }, { signal }), signal)
+      .catch(() => undefined);
+    if (response?.interruptedIds.length !== 0) return;
   }
 }
 

@@ -11,8 +11,11 @@ import { schemaJson } from "./spark-type.ts";
 export function sourceRelation(scan: ScanNode, schema: Schema | undefined = scan.schema): RelationInit {
   checkSparkFormat("read", scan.format);
   if (scan.format === "table") {
-    const remedy = "use spark.table or spark.load, or read it with a local context";
-    throw new DatasetError("invalid-argument", `Spark cannot read the source ${scan.paths.join("")}; ${remedy}`);
+    const remedy = "join it after mapBatches and mapAsync, or cache() it";
+    throw new DatasetError(
+      "invalid-argument",
+      `this stream cannot read the source ${scan.paths.join("")} on Spark; ${remedy}`,
+    );
   }
   if (scan.format !== "external" && scan.options["isSpooled"] === true) {
     const remedy = "read it with a local context, and pass its rows to createDataFrame";

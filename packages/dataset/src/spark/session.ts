@@ -1,13 +1,13 @@
 import { randomUUID } from "node:crypto";
+import { setMaxListeners } from "node:events";
 import { setTimeout as delay } from "node:timers/promises";
 import type { MessageInitShape } from "@bufbuild/protobuf";
-import { createBackoff, type RetryPolicy } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import { throwIfAborted } from "../base/aborted.ts";
 import type { Channel } from "./channel.ts";
+import { createRetries, type Retries } from "./retries.ts";
 import { failureOf, fromSpark } from "./spark-error.ts";
-import { InterruptRequest_InterruptType as InterruptType, type AnalyzePlanRequestSchema } from "./wire/base_pb.js";
-import type { AnalyzePlanResponse } from "./wire/base_pb.js";
+import type { AnalyzePlanRequestSchema, AnalyzePlanResponse } from "./wire/base_pb.js";
 
 /** Fields that all requests of a session have. */
 export interface SessionFields {
@@ -34,10 +34,9 @@ export interface SparkSession {
   ) => Promise<AnalyzePlanResponse["result"]>;
   /** Sends a request whose answer nobody waits for, except `close`. */
   readonly send: (request: (fields: SessionFields) => Promise<unknown>) => void;
-  /** Stops an operation on the cluster. */
-  readonly interrupt: (operationId: string) => void;
-  /** Retries while the connection is broken. */
-  readonly retries: RetryPolicy;
+  readonly retries: (signal: AbortSignal | undefined) => Retries;
+  /** Aborts when the session is closed. */
+  readonly closed: AbortSignal;
   /** Throws `executor-closed` if the session is closed. */
   readonly checkOpen: () => void;
   /** `last` is a request that has begun, and that needs the session. */
@@ -57,21 +56,24 @@ export interface SessionOptions {
 const closingMs = 5000;
 
 export function createSession({ channel, sessionId, userId, clientType, reconnectMs }: SessionOptions): SparkSession {
-  const { client } = channel;
+  const { client, renewsCredentials } = channel;
   const own = { sessionId: sessionId ?? randomUUID(), userContext: { userId }, clientType };
   const sent = new Set<Promise<unknown>>();
-  const retries: RetryPolicy = { timeoutMs: reconnectMs, firstDelayMs: 50, delayMsMax: 5000 };
+  const closing = new AbortController();
+  setMaxListeners(0, closing.signal);
   let serverId = "";
-  let isClosed = false;
+  const retries: SparkSession["retries"] = (signal) =>
+    createRetries({ reconnectMs, renewsCredentials, hasStarted: serverId !== "" }, signal);
   const fields = (): SessionFields => (serverId === "" ? own : { ...own, clientObservedServerSideSessionId: serverId });
   const observe: SparkSession["observe"] = ({ serverSideSessionId }) => {
     if (serverId === "") serverId = serverSideSessionId;
   };
   const checkOpen = (): void => {
-    if (isClosed) throw new DatasetError("executor-closed", "the connection to Spark is closed; connect again");
+    if (closing.signal.aborted)
+      throw new DatasetError("executor-closed", "the connection to Spark is closed; connect again");
   };
   const call: SparkSession["call"] = async (request, signal) => {
-    const backoff = createBackoff(retries, { signal });
+    const { wait } = retries(signal);
     for (;;) {
       try {
         throwIfAborted(signal);
@@ -81,8 +83,7 @@ export function createSession({ channel, sessionId, userId, clientType, reconnec
       } catch (thrown) {
         throwIfAborted(signal);
         checkOpen();
-        // Before the first response nothing is lost, and a wrong address should be reported at once.
-        if (serverId !== "" && failureOf(thrown).isBroken && (await backoff.wait())) continue;
+        if (await wait(failureOf(thrown))) continue;
         throwIfAborted(signal);
         throw fromSpark(thrown);
       }
@@ -105,17 +106,10 @@ export function createSession({ channel, sessionId, userId, clientType, reconnec
       const options = signal === undefined ? {} : { signal };
       return (await call((some) => client.analyzePlan({ ...some, analyze }, options), signal)).result;
     },
-    interrupt: (operationId) =>
-      send((some) =>
-        client.interrupt({
-          ...some,
-          interruptType: InterruptType.OPERATION_ID,
-          interrupt: { case: "operationId", value: operationId },
-        }),
-      ),
+    closed: closing.signal,
     checkOpen,
     close: async (last) => {
-      isClosed = true;
+      closing.abort();
       await last;
       if (sessionId === undefined && serverId !== "") send((some) => client.releaseSession(some));
       const timer = new AbortController();

@@ -1,110 +1,56 @@
-import { randomUUID } from "node:crypto";
 import { isRejectedByAnalysis } from "./spark-error.ts";
 import { retryLostOutputs } from "../base/retry-lost-outputs.ts";
-import {
-  transferOptionsOf,
-  type FrameEngine,
-  type QueryRun,
-  type SaveTarget,
-  type TableTarget,
-} from "../frame/session/frame-engine.ts";
+import { transferOptionsOf, type FrameEngine, type QueryRun, type TableTarget } from "../frame/session/frame-engine.ts";
 import type { ColumnBatch } from "../plan/column-batch.ts";
 import { numberedNames } from "../plan/column-names.ts";
 import { mapPartTypes, type DataType, type Schema } from "../plan/data-type.ts";
 import type { ResolvedPlan, TextPlan } from "../plan/resolved-plan.ts";
 import { walkPlan } from "../plan/walk-plan.ts";
-import { columnsOfArrow } from "./arrow-columns.ts";
-import { alias, call, integer } from "./expression-message.ts";
+import { alignedInPlace, columnsOfArrow } from "./arrow-columns.ts";
+import { CachedFrame } from "./cached-frame.ts";
+import { tableIdentifier } from "./expression-message.ts";
 import { createFrameBridge } from "./javascript/frame-bridge.ts";
+import { overwriteFiles } from "./overwrite-files.ts";
 import { compileText, withNames, type RelationInit } from "./relation.ts";
-import { commandOf, rootOf, runOperation, type PlanInit } from "./run-operation.ts";
+import { rootOf, runOperation } from "./run-operation.ts";
+import { analyzeSchema, fetchRows, runStatement, sqlRelation, writeRows } from "./run-relation.ts";
 import { sourceRelation } from "./scan-relation.ts";
-import type { SparkQueries, SparkHost, SparkQuery } from "./spark-queries.ts";
-import { schemaOfType } from "./spark-type.ts";
+import type { SparkQueries, SparkHost } from "./spark-queries.ts";
 import { isStoredColumn } from "./stored-column.ts";
-import { AnalyzePlanRequest_Explain_ExplainMode as ExplainMode, type ExecutePlanResponse } from "./wire/base_pb.js";
-import { fileWrite, tableWrite, type WriteInit, checkOwnInput } from "./write-operation.ts";
+import { schemaOfTable } from "./tables/open-tables.ts";
+import { writeTable } from "./tables/write-table.ts";
+import { AnalyzePlanRequest_Explain_ExplainMode as ExplainMode } from "./wire/base_pb.js";
+import { fileWrite, fileWriterOptions, tableWrite, type WriteInit } from "./write-operation.ts";
 
 /** Runs analysed plans on a Spark cluster. */
 export function createSparkEngine(host: SparkHost, queries: SparkQueries): FrameEngine {
   const { session } = host;
-  const { answers, checkpoints } = queries;
-
-  const withQuery = async <T>(opening: Promise<SparkQuery>, use: (query: SparkQuery) => Promise<T>): Promise<T> => {
-    const query = await opening;
-    return await use(query).finally(query.release);
-  };
-
-  const respond = async function* (
-    query: SparkQuery,
-    plan: PlanInit,
-    options: QueryRun,
-    effect: Effect = "none",
-  ): AsyncGenerator<ExecutePlanResponse> {
-    const withdraw = effect === "none" ? undefined : options.scope.changes.begin();
-    try {
-      yield* runOperation(session, plan, transferOptionsOf(options));
-    } catch (thrown) {
-      if (effect === "write" && isRejectedByAnalysis(thrown)) withdraw?.();
-      throw query.errorOf(thrown);
-    }
-    await query.settle(effect === "none" ? options.scope.signal : undefined);
-  };
-
-  const analyzeSchema = async (relation: RelationInit, { scope: { signal } }: QueryRun): Promise<Schema> => {
-    const result = await session.analyze({ case: "schema", value: { plan: rootOf(relation) } }, signal);
-    return schemaOfType(result.case === "schema" ? result.value.schema : undefined);
-  };
+  const { answers, caches } = queries;
 
   /** Returns the columns of an SQL text. Runs it first if it may be a statement, such as `CREATE TABLE`. */
-  const schemaOfText = (text: TextPlan, options: QueryRun): Promise<Schema> =>
-    withQuery(queries.open(text, options, { compile: compileText }), async (query) => {
-      if (!answers.has(text.parts) && !isQuery(text)) {
-        let relation: RelationInit | undefined;
-        for await (const { responseType } of respond(
-          query,
-          commandOf({ case: "sqlCommand", value: { input: query.relation } }),
-          options,
-          effectOf(text),
-        )) {
-          const answer = responseType.case === "sqlCommandResult" ? responseType.value.relation : undefined;
-          // Spark gives a query back as it is, without running it.
-          if (answer?.relType.case === "localRelation") relation = answer;
-        }
-        answers.set(text.parts, { relation });
-      }
-      return withNumberedNames(await analyzeSchema(answers.get(text.parts)?.relation ?? query.relation, options));
+  const schemaOfText = (text: TextPlan, options: QueryRun): Promise<Schema> => {
+    const runs = !answers.has(text.parts) && !isQuery(text);
+    const effect = runs ? effectOf(text) : "none";
+    const { changes, signal } = options.scope;
+    return queries.use(text, { ...options, compile: compileText, runsOnce: effect !== "none" }, async (query) => {
+      const run = async (): Promise<unknown> =>
+        answers.set(text.parts, { relation: await runStatement(session, query.relation, transferOptionsOf(options)) });
+      if (effect !== "none") await changes.apply(run, (thrown) => effect === "write" && isRejectedByAnalysis(thrown));
+      else if (runs) await run();
+      return withNumberedNames(
+        await analyzeSchema(session, answers.get(text.parts)?.relation ?? query.relation, signal),
+      );
     });
-
-  const read = async function* (plan: ResolvedPlan, options: QueryRun): AsyncGenerator<ColumnBatch> {
-    const query = await queries.open(plan, options);
-    const columns = { schema: plan.schema, isDeclared: plan.schema.map((_, index) => isStoredColumn(plan, index)) };
-    try {
-      for await (const { responseType } of respond(query, rootOf(query.relation), options)) {
-        if (responseType.case !== "arrowBatch" || responseType.value.rowCount === 0n) continue;
-        yield columnsOfArrow(responseType.value.data, columns);
-      }
-    } finally {
-      query.release();
-    }
   };
 
   /** Runs a command that writes a plan. Returns the number of rows. */
   const write = (plan: ResolvedPlan, options: QueryRun, make: (input: RelationInit) => WriteInit): Promise<number> =>
-    withQuery(queries.open(plan, options), async (query) => {
-      const name = `tutti_${randomUUID()}`;
-      const value = { input: withNames(query, plan), name, metrics: [alias(call("count", integer(1)), "rows")] };
-      const command = commandOf({
-        case: "writeOperation",
-        value: make({ relType: { case: "collectMetrics", value } }),
-      });
-      let rowCount = 0;
-      for await (const { observedMetrics } of respond(query, command, options, "write")) {
-        const count = observedMetrics.find((one) => one.name === name)?.values[0]?.literalType;
-        if (count?.case === "long") rowCount = Number(count.value);
-      }
-      return rowCount;
-    });
+    queries.use(plan, { ...options, runsOnce: true }, (query) =>
+      options.scope.changes.apply(
+        () => writeRows(session, withNames(query, plan), { ...transferOptionsOf(options), make }),
+        isRejectedByAnalysis,
+      ),
+    );
 
   return {
     ...createFrameBridge(host, queries),
@@ -115,14 +61,15 @@ export function createSparkEngine(host: SparkHost, queries: SparkQueries): Frame
     },
     async schemaOf(source, options) {
       if (source.kind !== "scan") return await schemaOfText(source, options);
-      const schema = await analyzeSchema(sourceRelation(source), options);
+      if (source.source !== undefined) return await schemaOfTable(source, host, options);
+      const schema = await analyzeSchema(session, sourceRelation(source), options.scope.signal);
       queries.schemas.set(source, schema);
       return schema;
     },
     async *run(plan, options) {
       // A query can start again only before its first rows.
       const [batches, first] = await retryLostOutputs(async () => {
-        const own = read(plan, options);
+        const own = read(queries, plan, options);
         return [own, await own.next()] as const;
       });
       try {
@@ -132,39 +79,36 @@ export function createSparkEngine(host: SparkHost, queries: SparkQueries): Frame
         await batches.return(undefined);
       }
     },
-    keep: (plan, id, options) =>
-      retryLostOutputs(() =>
-        withQuery(queries.open(plan, options), async (query) => {
-          const command = commandOf({
-            case: "checkpointCommand",
-            value: { relation: query.relation, local: true, eager: true },
-          });
-          for await (const { responseType } of respond(query, command, options)) {
-            if (responseType.case === "checkpointCommandResult")
-              checkpoints.set(id, responseType.value.relation?.relationId ?? "");
-          }
-          return undefined;
-        }),
-      ),
+    async keep(plan, id, options) {
+      const cache = new CachedFrame(queries, plan, options.local);
+      const rowCount = await cache.fill(options);
+      caches.set(id, cache);
+      return rowCount;
+    },
     async drop(ids) {
       for (const id of ids) {
-        const relationId = checkpoints.get(id);
-        if (!checkpoints.delete(id) || relationId === undefined) continue;
-        const command = commandOf({ case: "removeCachedRemoteRelationCommand", value: { relation: { relationId } } });
-        for await (const _ of runOperation(session, command, {}));
+        const cache = caches.get(id);
+        caches.delete(id);
+        await cache?.drop();
       }
     },
-    async save(plan: ResolvedPlan, target: SaveTarget, options) {
-      await checkOwnInput(session, plan, target);
-      return await write(plan, options, (input) => fileWrite(input, target));
+    async save(plan, target, run) {
+      // A wrong option must fail before the write counts as sent.
+      fileWriterOptions(target.format, target.options);
+      const rowCount =
+        target.mode === "overwrite" ? await overwriteFiles({ ...host, queries, plan, target, run }) : undefined;
+      return rowCount ?? (await write(plan, run, (input) => fileWrite(input, target)));
     },
-    saveTable: (plan: ResolvedPlan, target: TableTarget, options) =>
-      write(plan, options, (input) => tableWrite(input, target)),
+    async saveTable(plan, target, options) {
+      const format = target.format ?? (await existingFormat(host, target, options));
+      return await write(plan, options, (input) => tableWrite(input, { ...target, format }));
+    },
+    writeTable: (plan, target, run) => writeTable({ ...host, ...target, queries, plan, run }),
     nameQuote: "`",
     textTitle: "Physical Plan",
     async explain(plan, detail, options) {
       if (detail !== "text") return undefined;
-      return await withQuery(queries.open(plan, options), async ({ relation }) => {
+      return await queries.use(plan, options, async ({ relation }) => {
         const value = { plan: rootOf(relation), explainMode: ExplainMode.FORMATTED };
         const result = await session.analyze({ case: "explain", value }, options.scope.signal);
         return result.case === "explain"
@@ -173,6 +117,49 @@ export function createSparkEngine(host: SparkHost, queries: SparkQueries): Frame
       });
     },
   };
+}
+
+/** A query on cached frames holds back this many rows, so that it can start again if one of their partitions is lost. */
+const heldRowsMax = 10_000;
+
+async function* read(queries: SparkQueries, plan: ResolvedPlan, options: QueryRun): AsyncGenerator<ColumnBatch> {
+  const query = await queries.open(plan, options);
+  const columns = { schema: plan.schema, isDeclared: plan.schema.map((_, index) => isStoredColumn(plan, index)) };
+  const [held, unchecked] = [[] as ColumnBatch[], [...query.caches]];
+  let rowCount = 0;
+  try {
+    for await (const { responseType } of runOperation(
+      queries.session,
+      rootOf(query.relation),
+      transferOptionsOf(options),
+    )) {
+      if (responseType.case !== "arrowBatch" || responseType.value.rowCount === 0n) continue;
+      held.push(columnsOfArrow(alignedInPlace(responseType.value.data), columns));
+      rowCount += Number(responseType.value.rowCount);
+      if (rowCount > heldRowsMax) for (const cache of unchecked.splice(0)) await cache.probe(options.scope);
+      if (unchecked.length === 0) yield* held.splice(0);
+    }
+    yield* held;
+    await query.settle(options.scope.signal);
+  } catch (thrown) {
+    throw query.errorOf(thrown);
+  } finally {
+    query.release();
+  }
+}
+
+/** Returns the format of the table of an append, for which Spark would assume its default. undefined: there is no such table. */
+async function existingFormat(
+  { session }: SparkHost,
+  { table, mode, isInsert }: TableTarget,
+  { scope }: QueryRun,
+): Promise<string | undefined> {
+  if (mode !== "append" || isInsert) return undefined;
+  // The write reports other failures itself.
+  const rows = await fetchRows(session, sqlRelation(`DESCRIBE TABLE EXTENDED ${tableIdentifier(table)}`), {
+    signal: scope.signal,
+  }).catch(() => []);
+  return rows.findLast((row) => row["col_name"] === "Provider")?.["data_type"] as string | undefined;
 }
 
 /** Numbers repeated names of columns and of their fields, because rows and structs are objects. */

@@ -44,6 +44,10 @@ export interface SparkFailure {
   readonly errorId: string | undefined;
   /** True if the connection failed, and not the request. Another try may succeed. */
   readonly isBroken: boolean;
+  /** True if the server or a gateway has responded. */
+  readonly isAnswered: boolean;
+  /** `missing`: the function for the token or the headers has failed. undefined: the credentials are not the cause. */
+  readonly credentials: "missing" | "rejected" | undefined;
 }
 
 /** Reads what a call failed with. */
@@ -52,15 +56,20 @@ export function failureOf(thrown: unknown): SparkFailure {
   const info = error.details.find((detail) => "type" in detail && detail.type === "google.rpc.ErrorInfo");
   const { metadata = {} } = info !== undefined && "value" in info ? infoOf(info.value) : {};
   const condition = metadata["errorClass"] ?? /^\[([A-Z][A-Z0-9_]*(?:\.[A-Z0-9_]+)?)\]/.exec(error.rawMessage)?.[1];
-  // Without a status the server did not answer. A request that is too large, or has no token, would fail again.
-  const isAnswered = error.metadata.has("grpc-status") || error.code === Code.ResourceExhausted;
+  // A gateway may respond with only a status of HTTP. Of these, 429 and 502 to 504 count as `Unavailable`.
+  const isAnswered =
+    error.metadata.has("grpc-status") || /^HTTP \d+/.test(error.rawMessage) || error.code === Code.ResourceExhausted;
+  const asksForRetry = error.details.some((detail) => "type" in detail && detail.type === "google.rpc.RetryInfo");
+  const isRejected = error.code === Code.Unauthenticated || error.code === Code.PermissionDenied;
   return {
     condition,
     message: error.rawMessage,
     errorId: metadata["errorId"],
+    isAnswered,
+    credentials: ownErrorOf(thrown)?.code === "not-authorized" ? "missing" : isRejected ? "rejected" : undefined,
     isBroken:
       ownErrorOf(thrown) === undefined &&
-      (!isAnswered || error.code === Code.Unavailable || condition === "INVALID_CURSOR.DISCONNECTED"),
+      (!isAnswered || asksForRetry || error.code === Code.Unavailable || condition === "INVALID_CURSOR.DISCONNECTED"),
   };
 }
 
@@ -92,23 +101,38 @@ function infoOf(bytes: unknown): { readonly metadata?: Readonly<Record<string, s
   return bytes instanceof Uint8Array ? fromBinary(ErrorInfoSchema, bytes) : {};
 }
 
-/** Converts an error of a call to one of this package. */
-export function fromSpark(thrown: unknown): DatasetError {
+/** Converts an error of a call to one of this package. `details` has the messages of its causes. */
+export function fromSpark(thrown: unknown, details: string = ""): DatasetError {
   const ours = ownErrorOf(thrown);
   if (ours !== undefined) return ours;
-  const { condition, message, isBroken } = failureOf(thrown);
-  const error = ConnectError.from(thrown);
+  const { condition, message, isBroken, credentials } = failureOf(thrown);
   const make = (code: DatasetErrorCode, text: string): DatasetError => new DatasetError(code, text, { cause: thrown });
   if (condition?.startsWith("INVALID_HANDLE.SESSION") === true) {
     const lost = "its views, functions and cached frames are lost, so reconnect and recreate them";
-    return make("connection-lost", `the Spark session no longer exists (${condition}); ${lost}`);
+    return make(
+      "connection-lost",
+      `the Spark session no longer exists, because it has expired or its server has restarted (${condition}); ${lost}`,
+    );
   }
-  if (error.code === Code.Unauthenticated || error.code === Code.PermissionDenied)
-    return make("not-authorized", `Spark rejected the request: ${firstLines(message)}`);
-  if (isBroken) return make("connection-lost", `cannot connect to Spark: ${message}`);
-  const own = /tutti:([a-z-]+):(.*)/.exec(message);
+  if (/^HTTP 413|gRPC message exceeds maximum size/.test(message)) {
+    const limit = message.startsWith("HTTP")
+      ? "the gateway's limit, such as client_max_body_size of nginx"
+      : "spark.connect.grpc.maxInboundMessageSize";
+    return make(
+      message.startsWith("HTTP") ? "connection-lost" : "query-failed",
+      `a request to Spark is too large (${message}); raise ${limit}`,
+    );
+  }
+  if (credentials === "rejected") return make("not-authorized", `Spark rejected the request: ${firstLines(message)}`);
+  if (isBroken || /^HTTP \d+/.test(message)) return make("connection-lost", `cannot connect to Spark: ${message}`);
+  const own = /tutti:([a-z-]+):(.*?)(?: SQLSTATE.*)?$/m.exec(
+    /\[USER_RAISED_EXCEPTION\].*/.exec(details)?.[0] ?? firstLines(message),
+  );
   if (own !== null) return make(own[1] as DatasetErrorCode, own[2] ?? "");
   const code = codeOf(condition);
+  const loss = /\[CHECKPOINT_RDD_BLOCK_ID_NOT_FOUND\]/.exec(details)?.[0];
+  if (loss !== undefined)
+    return make(code, `Spark: ${loss} cached rows were lost with an executor; run the action again`);
   return make(code, `Spark: ${firstLines(message)}${code === "not-found" ? localFiles : ""}`);
 }
 

@@ -6,8 +6,10 @@ import { transferOptionsOf, type LocalRows, type QueryRun } from "../frame/sessi
 import type { Schema } from "../plan/data-type.ts";
 import type { ScanNode } from "../plan/plan-node.ts";
 import type { ResolvedPlan } from "../plan/resolved-plan.ts";
+import { walkPlan } from "../plan/walk-plan.ts";
 import { addNotes } from "../rdd/accumulator.ts";
 import type { RddHost } from "../rdd/rdd-handle.ts";
+import type { CachedFrame } from "./cached-frame.ts";
 import { checkDepth } from "./check-depth.ts";
 import { alias, attribute } from "./expression-message.ts";
 import { readFromJar } from "./javascript/jar-client.ts";
@@ -27,6 +29,7 @@ import {
 import { scanRelation, sourceRelation } from "./scan-relation.ts";
 import type { SparkSession } from "./session.ts";
 import { schemaJson } from "./spark-type.ts";
+import { openTables } from "./tables/open-tables.ts";
 
 /** The parts of a connection that its queries use. */
 export interface SparkHost {
@@ -39,9 +42,10 @@ export interface SparkHost {
 export interface SparkQuery extends NamedRelation {
   /** The outputs of jobs that it reads. */
   readonly keptKeys: readonly string[];
+  readonly caches: readonly CachedFrame[];
   /** Call after a success: adds the totals of its functions to their accumulators. */
   readonly settle: (signal: AbortSignal | undefined) => Promise<void>;
-  /** Returns an error for `retryLostOutputs` if Spark has lost those outputs, and otherwise the argument. */
+  /** Returns an error for `retryLostOutputs` if Spark has lost those outputs or caches, and otherwise the argument without secrets. */
   readonly errorOf: (thrown: unknown) => unknown;
   readonly release: () => void;
 }
@@ -49,14 +53,21 @@ export interface SparkQuery extends NamedRelation {
 export interface QueryForm {
   readonly compile?: (plan: ResolvedPlan, leaves: PlanLeaves) => NamedRelation;
   readonly isStream?: boolean;
+  /** True if the query cannot start again, so that lost caches must be found before it. */
+  readonly runsOnce?: boolean;
+  /** True if the accumulators have counted these rows before. */
+  readonly isRepeated?: boolean;
+  /** The cached frames that the plan reads. Default: the current ones. */
+  readonly caches?: ReadonlyMap<string, CachedFrame>;
 }
 
 /** Compiles the plans of a session, and knows what their leaves stand for. */
 export class SparkQueries {
   /** Columns that Spark found in files, so that it does not look for them again in each query. */
   readonly schemas: WeakMap<ScanNode, Schema> = new WeakMap();
-  /** Checkpoints on the cluster, by the ids of kept results. */
-  readonly checkpoints: Map<string, string> = new Map();
+  /** By the ids of kept results. */
+  readonly caches: Map<string, CachedFrame> = new Map();
+  readonly session: SparkSession;
   /** Results of statements, by the parts of their texts. A statement runs once, however often its frame is read. */
   readonly answers: WeakMap<readonly string[], { readonly relation: RelationInit | undefined }> = new WeakMap();
   readonly #host: SparkHost;
@@ -64,16 +75,38 @@ export class SparkQueries {
 
   constructor(host: SparkHost) {
     this.#host = host;
+    this.session = host.session;
     this.#locals = createLocalRelations(host.session);
   }
 
-  /** Uploads the rows and functions of a plan, and compiles it. */
-  async open(
-    plan: ResolvedPlan,
-    run: QueryRun,
-    { compile = compileRelation, isStream = false }: QueryForm = {},
-  ): Promise<SparkQuery> {
+  cachesOf(plan: ResolvedPlan): ReadonlyMap<string, CachedFrame> {
+    const found = new Map<string, CachedFrame>();
+    walkPlan(plan, (node) => {
+      if (node.kind !== "kept") return;
+      const cache = this.caches.get(node.attachment);
+      if (cache !== undefined) found.set(node.attachment, cache);
+    });
+    return found;
+  }
+
+  /** Opens a query for some work, and ends it. */
+  async use<T>(plan: ResolvedPlan, run: QueryRun & QueryForm, work: (query: SparkQuery) => Promise<T>): Promise<T> {
+    const query = await this.open(plan, run);
+    try {
+      const result = await work(query);
+      if (run.isRepeated !== true) await query.settle(run.runsOnce === true ? undefined : run.scope.signal);
+      return result;
+    } catch (thrown) {
+      throw query.errorOf(thrown);
+    } finally {
+      query.release();
+    }
+  }
+
+  /** Uploads the rows and functions of a plan, opens its tables, and compiles it. */
+  async open(plan: ResolvedPlan, run: QueryRun & QueryForm): Promise<SparkQuery> {
     const { executor, accumulators } = this.#host;
+    const { compile = compileRelation, isStream = false, runsOnce = isStream, caches = this.cachesOf(plan) } = run;
     const lifted = liftJsCalls(plan);
     checkDepth(lifted);
     const keptKeys: string[] = [];
@@ -82,10 +115,20 @@ export class SparkQueries {
       const names = numberedFields(rows.schema).map(({ name }) => name);
       locals.set(id, renamed(await this.#relationOf(rows, keptKeys, run.scope), names).relation);
     }
+    for (const [id, cache] of caches) {
+      if (runsOnce) cache.doubt();
+      locals.set(id, await cache.relation(run.scope));
+    }
     const pipes = new Pipes(executor);
+    const tables = await openTables(lifted, this.#host, { ...run, isStream });
+    const release = (): void => {
+      pipes.release();
+      tables.close();
+    };
     try {
-      const compiled = compile(lifted, {
-        leaf: (leaf, names) => this.#leaf(leaf, names, locals),
+      const compiled = compile(tables.plan, {
+        leaf: (leaf, names) =>
+          (leaf.kind === "scan" && tables.relationOf(leaf, names)) || this.#leaf(leaf, names, locals),
         answerOf: ({ parts }) => this.answers.get(parts)?.relation,
         pipe: (pipe) => pipes.add(pipe),
       });
@@ -93,16 +136,18 @@ export class SparkQueries {
       return {
         ...compiled,
         keptKeys,
+        caches: [...caches.values()],
         settle: async (signal) => addNotes(await pipes.takeNotes(signal), accumulators),
         errorOf(thrown) {
-          if (keptKeys.length === 0 || !hasLostBlocks(thrown)) return thrown;
+          if (keptKeys.length + caches.size === 0 || !hasLostBlocks(thrown)) return tables.errorOf(thrown);
+          for (const cache of caches.values()) cache.doubt();
           executor.forget(keptKeys);
           return DatasetError.from(lostRows(thrown));
         },
-        release: () => pipes.release(),
+        release,
       };
     } catch (thrown) {
-      pipes.release();
+      release();
       throw thrown instanceof RuntimeError ? DatasetError.from(thrown) : thrown;
     }
   }
@@ -133,10 +178,10 @@ export class SparkQueries {
       case "kept": {
         if (leaf.recursion !== undefined)
           throw new DatasetError("invalid-plan", "on Spark, this use of WITH RECURSIVE requires cache() on its frame");
-        const relationId = this.checkpoints.get(leaf.attachment);
-        if (relationId === undefined)
+        const rows = locals.get(leaf.attachment);
+        if (rows === undefined)
           throw new DatasetError("invalid-plan", "the query uses a cached frame of another context");
-        return renamed({ relType: { case: "cachedRemoteRelation", value: { relationId } } }, names).relation;
+        return renamed(rows, names).relation;
       }
       case "local": {
         const input = locals.get(leaf.attachment.id);

@@ -14,11 +14,13 @@ import { sparkTypeText } from "../plan/parse/parse-type.ts";
 import type { PlanNode } from "../plan/plan-node.ts";
 import { project, singleRow } from "../plan/sql/resolved-expressions.ts";
 import type { SessionNames } from "../plan/sql/session-names.ts";
-import type { SparkSession } from "./session.ts";
+import type { JarClient } from "./javascript/jar-client.ts";
+import { replaceFiles } from "./overwrite-files.ts";
 import type { ConfigRequest_OperationSchema, ConfigResponse } from "./wire/base_pb.js";
 
 /** Sends the commands of Spark SQL to the cluster, with the views, variables and functions of the program that they use. */
-export function createSparkRunner(spark: SparkSession, session: FrameSession, version: string): CommandRunner {
+export function createSparkRunner(jar: JarClient, session: FrameSession, version: string): CommandRunner {
+  const spark = jar.session;
   const send: Send = async (text, scope, views = []) => {
     const node = session.node({
       kind: "sql",
@@ -34,7 +36,7 @@ export function createSparkRunner(spark: SparkSession, session: FrameSession, ve
   ): Promise<ConfigResponse> =>
     spark.call((fields) => spark.client.config({ ...fields, operation: { opType } }), scope.signal);
   return {
-    run: (command, call) => runOnSpark(command, { ...call, session, send, version }),
+    run: (command, call) => runStaged(command, { ...call, session, send, version }, jar),
     async currentDatabase(scope) {
       const [[catalog, database] = []] = await firstRows(
         session,
@@ -74,7 +76,38 @@ interface SparkCall extends CommandCall {
   readonly version: string;
 }
 
-async function runOnSpark(command: ReadingCommand | WritingCommand, call: SparkCall): Promise<PlanNode | undefined> {
+/** Gives `INSERT OVERWRITE DIRECTORY` a staging directory, because Spark would empty its target first. */
+async function runStaged(
+  command: ReadingCommand | WritingCommand,
+  call: SparkCall,
+  jar: JarClient,
+): Promise<PlanNode | undefined> {
+  const {
+    text,
+    query: { scope },
+  } = call;
+  const [insert, other] = command.kind === "insert" ? command.inserts : [];
+  if (insert === undefined || other !== undefined || !("directory" in insert)) return await runOnSpark(command, call);
+  const [, words = "", literal] =
+    /^(insert\s+overwrite\s+directory\s*)('(?:[^'\\]|\\.)*'(?!\s*['"])|"[^"\\]*"(?!\s*['"]))?/i.exec(
+      text.sql.slice(...insert.head),
+    ) ?? [];
+  const at = insert.head[0] + words.length;
+  const end = literal === undefined ? text.markers.get(at)?.end : at + literal.length;
+  if (end === undefined || !(await jar.isAllowed(scope.signal))) return await runOnSpark(command, call);
+  const staged = await replaceFiles(jar, { directory: insert.directory, depth: 0, scope }, async (value) => {
+    const markers = new Map([...new Map(text.markers).set(at, { end, value })].sort(([left], [right]) => left - right));
+    return { result: await runOnSpark(command, call, { ...text, markers }) };
+  });
+  return staged === undefined ? await runOnSpark(command, call) : staged.result;
+}
+
+/** `sent` is the text of the call, with other values in it. */
+async function runOnSpark(
+  command: ReadingCommand | WritingCommand,
+  call: SparkCall,
+  sent: ParsedText = call.text,
+): Promise<PlanNode | undefined> {
   const {
     session,
     send,
@@ -104,7 +137,7 @@ async function runOnSpark(command: ReadingCommand | WritingCommand, call: SparkC
     for (const { head, query } of queries) {
       const plan: PlanNode = { kind: "sparkSql", ...linked, query };
       await analyzeDefined(session, plan, scope);
-      const { parts, holes } = textBetween(text, head);
+      const { parts, holes } = textBetween(sent, head);
       await send(
         {
           parts: [...parts.slice(0, -1), `${parts.at(-1)} SELECT * FROM `, ""],
@@ -116,7 +149,7 @@ async function runOnSpark(command: ReadingCommand | WritingCommand, call: SparkC
     return undefined;
   }
   await sendFunctions(linked.names, call);
-  return await send(textBetween(text, [0, text.sql.length]), scope, views);
+  return await send(textBetween(sent, [0, text.sql.length]), scope, views);
 }
 
 async function sendFunctions(names: SessionNames | undefined, call: SparkCall): Promise<void> {

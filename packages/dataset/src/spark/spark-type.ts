@@ -1,6 +1,7 @@
 import type { MessageInitShape } from "@bufbuild/protobuf";
 import { DatasetError } from "../base/dataset-error.ts";
-import type { DataType, Field, Schema } from "../plan/data-type.ts";
+import { mapPartTypes, type DataType, type Field, type Schema } from "../plan/data-type.ts";
+import { sparkTypeText } from "../plan/parse/parse-type.ts";
 import type { DataType as SparkType, DataType_StructField, DataTypeSchema } from "./wire/types_pb.js";
 
 export type SparkTypeInit = MessageInitShape<typeof DataTypeSchema>;
@@ -40,7 +41,7 @@ export function toSparkType(type: DataType): SparkTypeInit {
 }
 
 /** Returns the type of a message. `column` is for the error about a type that rows cannot have. */
-function fromSparkType({ kind }: SparkType, column: string): DataType {
+export function fromSparkType({ kind }: SparkType, column: string): DataType {
   switch (kind.case) {
     case "null":
     case "boolean":
@@ -100,6 +101,22 @@ export function schemaOfType(type: SparkType | undefined): Schema {
   if (type?.kind.case !== "struct")
     throw new DatasetError("query-failed", "Spark returned a relation without a schema");
   return type.kind.value.fields.map((field) => fieldOf(field));
+}
+
+/** Returns a type for Spark's parser, which needs quotes around the names of fields. */
+export function sparkTypeSql(type: DataType): string {
+  const withQuotes = (one: DataType): DataType =>
+    one.kind === "struct"
+      ? {
+          ...one,
+          fields: one.fields.map((field) => ({
+            ...field,
+            name: `\`${field.name.replaceAll("`", "``")}\``,
+            type: withQuotes(field.type),
+          })),
+        }
+      : mapPartTypes(one, withQuotes);
+  return sparkTypeText(withQuotes(type));
 }
 
 /** Writes columns in the JSON form that Spark's readers take. */

@@ -1,8 +1,4 @@
 import type { MessageInitShape } from "@bufbuild/protobuf";
-import type { SparkSession } from "./session.ts";
-import type { ResolvedPlan } from "../plan/resolved-plan.ts";
-import { isWithin } from "../files/commits/directory-tree.ts";
-import { walkPlan } from "../plan/walk-plan.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import type { SaveMode } from "../files/save-mode.ts";
 import { spellingOptions } from "../frame/io/frame-writer-handle.ts";
@@ -19,7 +15,7 @@ import {
 
 export type WriteInit = MessageInitShape<typeof WriteOperationSchema>;
 
-const modes: Readonly<Record<SaveMode, Mode>> = {
+export const modes: Readonly<Record<SaveMode, Mode>> = {
   append: Mode.APPEND,
   overwrite: Mode.OVERWRITE,
   ignore: Mode.IGNORE,
@@ -78,33 +74,11 @@ export function tableWrite(
   };
 }
 
-function withLayout(input: RelationInit, layout: RowLayout | undefined): RelationInit {
+export function withLayout(input: RelationInit, layout: RowLayout | undefined): RelationInit {
   if (layout === undefined) return input;
   const { count: numPartitions, isMaximum, keys } = layout;
   if (keys.length === 0)
     return { relType: { case: "repartition", value: { input, numPartitions, shuffle: !isMaximum } } };
   const partitionExprs = keys.map((name) => sourceColumn(name));
   return { relType: { case: "repartitionByExpression", value: { input, numPartitions, partitionExprs } } };
-}
-
-/** Spark empties the directory before it runs the query, unless it replaces only the written partitions. */
-export async function checkOwnInput(
-  session: SparkSession,
-  plan: ResolvedPlan,
-  { mode, directory, partitionBy, options }: SaveTarget,
-): Promise<void> {
-  let readsOutput = false;
-  walkPlan(plan, (node) => {
-    if (node.kind === "scan" && (node.scan.format !== "external" || node.scan.provider !== undefined))
-      readsOutput ||= node.scan.paths.some((path) => isWithin(path, directory));
-  });
-  if (mode !== "overwrite" || !readsOutput) return;
-  const opType = { case: "get" as const, value: { keys: ["spark.sql.sources.partitionOverwriteMode"] } };
-  const { pairs } = await session.call((fields) => session.client.config({ ...fields, operation: { opType } }));
-  if (partitionBy.length > 0 && (options.partitionOverwriteMode ?? pairs[0]?.value?.toLowerCase()) === "dynamic")
-    return;
-  throw new DatasetError(
-    "invalid-argument",
-    `Spark would delete ${directory} before the query reads it; write to another directory, or cache() the frame first`,
-  );
 }

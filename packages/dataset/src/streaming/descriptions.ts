@@ -1,8 +1,10 @@
+import type { AnyTableSource } from "../frame/tables/table-source.ts";
 import type { ScanNode } from "../plan/plan-node.ts";
 
 /** The settings of a source, from which another engine builds its own. */
 export type SourceDescription =
   | { readonly kind: "table"; readonly name: string }
+  | { readonly kind: "connector"; readonly table: AnyTableSource }
   | { readonly kind: "rate"; readonly rowsPerSecond: number }
   | {
       readonly kind: "files";

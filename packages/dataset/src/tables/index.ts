@@ -7,6 +7,7 @@ export { throwIfAborted } from "../base/aborted.ts";
 export { jsonTextWith } from "../frame/rows/json-rows.ts";
 export { untilAborted } from "../base/aborted.ts";
 export { typeText } from "../plan/data-type.ts";
+export { sparkStringText } from "../plan/parse/parse-name.ts";
 export { parseType } from "../plan/parse/parse-type.ts";
 export {
   storage,
@@ -24,6 +25,7 @@ export {
   type ContractStore,
   type ContractTable,
 } from "./contract-table.ts";
+export { isOnSpark } from "./is-on-spark.ts";
 export { sinkContract, type SinkContractStore } from "./sink-contract.ts";
 export { sourceContract } from "./source-contract.ts";
 export { listDataFiles, withoutUncommitted } from "../files/commits/directory-tree.ts";

@@ -81,12 +81,12 @@ export function jobChecks(address: string, directory: string): Record<string, ()
         assert.deepEqual(await context.sparkSql`select s, day from v where n = 9`.collect(), [{ s: day, day }]);
       }
     },
-    "SQL jobs: an overwrite of its own input is rejected, unless it is dynamic": async () => {
+    "SQL jobs: an overwrite of its own input keeps the rows": async () => {
       await using spark = await connectSpark(address);
       const output = `${directory}/own`;
       await spark.sparkSql("select 1 as n, 'a' as p").write.partitionBy("p").parquet(output);
       const writer = spark.read.parquet(output).write.mode("overwrite").partitionBy("p");
-      await assert.rejects(writer.parquet(output), /would delete/);
+      await writer.parquet(output);
       await writer.parquet(output, { partitionOverwriteMode: "dynamic" });
       assert.deepEqual(await spark.read.parquet(output).collect(), [{ n: 1, p: "a" }]);
     },

@@ -1,5 +1,6 @@
 package tutti.spark;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.Closeable;
@@ -11,7 +12,6 @@ import java.util.HashMap;
 import java.util.Map;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FSDataInputStream;
-import org.apache.hadoop.fs.FileAlreadyExistsException;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.LocalFileSystem;
@@ -75,11 +75,11 @@ final class HadoopFiles implements AutoCloseable {
       }
       case "makeDirectory" -> check(files.mkdirs(path));
       case "rename" -> {
-        Path target = pathOf(request.text("to"));
-        // Hadoop would move the source into an existing directory.
-        if (files.exists(target)) throw new FileAlreadyExistsException(target + " already exists");
-        check(files.rename(path, target));
+        Map<Path, Path> moves = new HashMap<>();
+        for (JsonNode move : request.json().get("moves")) moves.put(pathOf(move.get("from").asText()), pathOf(move.get("to").asText()));
+        Swap.renameAll(files, moves);
       }
+      case "swap" -> new Swap(files, path).run(pathOf(request.text("from")), request.integer("depth"));
       case "remove" -> check(files.delete(path, true) || !files.exists(path));
       default -> throw new IllegalStateException("unknown operation " + request.text("operation"));
     }
@@ -100,7 +100,7 @@ final class HadoopFiles implements AutoCloseable {
     json.put("kind", status.isDirectory() ? "directory" : "file").put("bytes", status.getLen()).put("modifiedMs", status.getModificationTime());
   }
 
-  private static void check(boolean hasSucceeded) throws IOException {
+  static void check(boolean hasSucceeded) throws IOException {
     if (!hasSucceeded) throw new IOException("the storage rejected the operation; check the permissions of Spark's user");
   }
 }

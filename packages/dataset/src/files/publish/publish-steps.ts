@@ -78,7 +78,8 @@ export async function moveFiles(files: FileAccess, roots: FilePlace, places: rea
   const directories = [...new Set(places.map(({ to }) => path.dirname(joinPath(roots.to, to))))];
   await inParallel(directories, (directory) => files.makeDirectory(directory, { isSynced: false }));
   await checkSpellings(files, directories);
-  await inParallel(places, ({ from, to }) => files.rename(joinPath(roots.from, from), joinPath(roots.to, to)));
+  const moves = places.map(({ from, to }) => ({ from: joinPath(roots.from, from), to: joinPath(roots.to, to) }));
+  await (files.renameAll?.(moves) ?? inParallel(moves, ({ from, to }) => files.rename(from, to)));
 }
 
 /** Creates an empty file. */

@@ -189,6 +189,12 @@ export interface FrameEngine {
   readonly saveTable?: (plan: ResolvedPlan, target: TableTarget, run: QueryRun) => Promise<number>;
   /** Runs the tasks of a write to a sink, without committing it. undefined: the engine cannot call sinks. */
   readonly stage?: (plan: ResolvedPlan, target: SinkTarget, run: QueryRun) => Promise<StagedRows>;
+  /** Runs a whole write to a sink by its member `spark`, and returns the number of rows. undefined: the engine has `stage`. */
+  readonly writeTable?: (
+    plan: ResolvedPlan,
+    target: Pick<SinkTarget, "sink" | "job"> & Pick<SaveTarget, "layout">,
+    run: QueryRun,
+  ) => Promise<number>;
   /** Describes how the engine runs a plan. undefined: the engine has no such detail, or runs the plan as a single stage. */
   readonly explain: (plan: ResolvedPlan, detail: ExplainDetail, run: QueryRun) => Promise<string | undefined>;
   /** The quote around names in the engine's SQL. Default: the double quote. */

@@ -4,8 +4,8 @@ import { checkDistinct } from "../../plan/column-names.ts";
 import type { Schema } from "../../plan/data-type.ts";
 import type { Attachment, PlanNode, ScanNode } from "../../plan/plan-node.ts";
 import type { FrameSession } from "../session/frame-session.ts";
-import { callStore } from "./store-error.ts";
-import type { AnyTableSource, OpenTable, OpenTableOptions } from "./table-source.ts";
+import { callStore, type NamedStore } from "./store-error.ts";
+import type { AnyTableSource, OpenTable, OpenTableOptions, ScanRequest, TableScan } from "./table-source.ts";
 
 /** An entry is collected with the last plan that contains the attachment. */
 const sources = new WeakMap<Attachment, AnyTableSource>();
@@ -32,18 +32,23 @@ export function sourceOfScan({ source }: ScanNode): AnyTableSource | undefined {
 }
 
 /** An open table whose schema has been checked. */
-export interface CheckedTable {
+export interface CheckedTable<Scan = TableScan> {
   /** Returns the columns as a scan reads them. */
   readonly columnsOf: (scan: ScanNode) => { readonly schema: Schema; readonly declaredNames: readonly string[] };
   readonly listLengthMax: number | undefined;
-  readonly scan: OpenTable<unknown>["scan"];
+  readonly scan: (request: ScanRequest) => Promise<Scan>;
   readonly isOutdated: (() => Promise<boolean>) | undefined;
   readonly close: () => Promise<void>;
 }
 
-export async function openSource(source: AnyTableSource, options: OpenTableOptions): Promise<CheckedTable> {
+type Opened<Scan> = Omit<OpenTable, "scan"> & { scan(request: ScanRequest): Scan | Promise<Scan> };
+
+export async function openSource<Scan>(
+  source: NamedStore & { open(options: OpenTableOptions): Opened<Scan> | Promise<Opened<Scan>> },
+  options: OpenTableOptions,
+): Promise<CheckedTable<Scan>> {
   const { signal } = options;
-  const table: OpenTable<unknown> = await callStore(source, () => source.open(options), signal);
+  const table: Opened<Scan> = await callStore(source, () => source.open(options), signal);
   let closing: Promise<void> | undefined;
   const close = (): Promise<void> => (closing ??= callStore(source, () => table?.close?.()));
   try {

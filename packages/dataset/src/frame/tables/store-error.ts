@@ -25,7 +25,7 @@ export async function callStore<T>(store: NamedStore, call: () => T | Promise<T>
 const hiddenLengthMin = 4;
 
 /** Keeps the code of our own errors; others become `task-failed`. Neither the message nor the cause shows a secret. */
-function storeError(thrown: unknown, { name, secrets = {} }: NamedStore): DatasetError {
+export function storeError(thrown: unknown, { name, secrets = {} }: NamedStore): DatasetError {
   const text = inspect(thrown, { depth: 8 });
   const shown = Object.values(secrets).flatMap((secret) =>
     secret !== undefined && secret.length >= hiddenLengthMin && text.includes(secret) ? [secret] : [],

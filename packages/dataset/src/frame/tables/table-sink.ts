@@ -5,6 +5,7 @@ import type { Secrets, TableTask, TaskCode } from "./task-code.ts";
 import type { TableVersion } from "../../base/table-reads.ts";
 import type { FrameSource } from "../session/frame-source.ts";
 import type { FileScan } from "./table-source.ts";
+import type { SparkTable } from "./spark-table.ts";
 
 /**
  * A table that `write.to` and a stream's `writeTo` write. Tasks stage rows, and the driver commits them. Creating a sink must not
@@ -17,6 +18,8 @@ export interface TableSink<Part = unknown, Result = WrittenTableFile> {
   readonly name: string;
   /** Passwords and tokens that the tasks need. */
   readonly secrets?: Secrets;
+  /** Describes the table to Spark. undefined: `connectSpark` cannot write it. */
+  readonly spark?: SparkTable;
   /** True if a row replaces the one with the same key. Only then does the sink accept a stream in `update` mode. */
   readonly isUpsert?: boolean;
   /**

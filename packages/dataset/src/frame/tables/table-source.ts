@@ -6,6 +6,7 @@ import type { Row, Shape } from "../columns/column-types.ts";
 import type { Struct } from "../columns/schema.ts";
 import type { TableFilter } from "./table-filter.ts";
 import type { Secrets, TableTask, TaskCode } from "./task-code.ts";
+import type { SparkTable } from "./spark-table.ts";
 
 /**
  * A table that `read.from` reads. Creating a source must not connect to anything. Spark: `TableProvider` of DataSource V2.
@@ -17,6 +18,8 @@ export interface TableSource<Part = unknown> {
   readonly name: string;
   /** Passwords and tokens that the tasks need. */
   readonly secrets?: Secrets;
+  /** Describes the table to Spark. undefined: `connectSpark` cannot read it. */
+  readonly spark?: SparkTable;
   /** Runs on the driver: once for the columns of a frame, and once for each query. All scans of the result must see one version. */
   open(options: OpenTableOptions): OpenTable<Part> | Promise<OpenTable<Part>>;
   /** Called once for each stream that reads the table. It must not connect. undefined: the table is no source for streams. */

@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { warnOnce } from "@tutti/stdx";
+import { assert, warnOnce } from "@tutti/stdx";
 import { throwIfAborted } from "../../base/aborted.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { shorten } from "../../base/shorten.ts";
@@ -54,9 +54,12 @@ async function runWrite(
     throw new DatasetError("invalid-argument", `write.to: the sink must have a name and a method begin, got ${got}`);
   }
   const engine = await session.host.engine();
-  if (engine.stage === undefined)
-    throw new DatasetError("invalid-argument", `Spark cannot write to the sink ${sink.name}; use write.saveAsTable`);
-  if (layoutOf(plan)?.isMaximum === false)
+  if (engine.stage === undefined && sink.spark?.write === undefined)
+    throw new DatasetError(
+      "invalid-argument",
+      `Spark cannot write to the sink ${sink.name}, which does not describe its writes to Spark; fetch the rows with toLocal(context), and write them there`,
+    );
+  if (engine.stage !== undefined && layoutOf(plan)?.isMaximum === false)
     warnOnce(
       "TUTTI_IGNORED_OPTION",
       "write.to ignores repartition; the option partitionCount of the context decides the number of tasks",
@@ -87,6 +90,9 @@ async function runWrite(
   };
   throwIfAborted(signal);
   if (sink.announcesChanges !== true) scope.changes.add();
+  if (engine.writeTable !== undefined)
+    return finish(await engine.writeTable(prepared, { sink, job, layout: layoutOf(plan) }, run));
+  assert(engine.stage !== undefined, "an engine has stage or writeTable");
   const write: TableWrite<unknown, unknown> | undefined = await callStore(sink, () => sink.begin(job), signal);
   if (write === undefined) return finish(0);
   checkWrite(sink, write);

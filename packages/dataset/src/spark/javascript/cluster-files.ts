@@ -30,7 +30,8 @@ export function clusterLocator(request: FileRequest): Locator {
   };
 }
 
-function filesOf(request: FileRequest, store: string, signal: AbortSignal | undefined): FileAccess {
+/** Returns the files whose names start with `store`. */
+export function filesOf(request: FileRequest, store: string, signal: AbortSignal | undefined): FileAccess {
   const send = async <Json>(
     operation: string,
     path: string,
@@ -55,6 +56,10 @@ function filesOf(request: FileRequest, store: string, signal: AbortSignal | unde
       if (thrown instanceof DatasetError && thrown.code === code) return undefined;
       throw thrown;
     }
+  };
+  const renameAll: NonNullable<FileAccess["renameAll"]> = async (moves) => {
+    const named = moves.map(({ from, to }) => ({ from: store + from, to: store + to }));
+    if (moves[0] !== undefined) await send("rename", moves[0].from, { moves: named });
   };
   return {
     withSignal: (other) => filesOf(request, store, other),
@@ -93,7 +98,8 @@ function filesOf(request: FileRequest, store: string, signal: AbortSignal | unde
     create: async (path, content) =>
       (await unless("output-exists", send("finish", path, { isExclusive: true }, Buffer.from(content)))) !== undefined,
     makeDirectory: async (path) => void (await send("makeDirectory", path)),
-    rename: async (from, to) => void (await send("rename", from, { to: store + to })),
+    rename: (from, to) => renameAll([{ from, to }]),
+    renameAll,
     remove: async (path) => void (await send("remove", path)),
   };
 }

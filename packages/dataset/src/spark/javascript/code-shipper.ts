@@ -1,5 +1,6 @@
 import { randomUUID } from "node:crypto";
 import type { CapturedBroadcast, HostedCode, HostedDriver, HostedProgram, JobEvents } from "@tutti/runtime";
+import { warnOnce } from "@tutti/stdx";
 import { serialize } from "node:v8";
 import { untilAborted } from "../../base/aborted.ts";
 import { QueryScope } from "../../base/query-scope.ts";
@@ -46,7 +47,13 @@ export class CodeShipper {
       findNode({
         ...{ ...options, jar, signal },
         pack: (binary) => driver.packNode(binary, isNear ? 0 : 1),
-        upload: (archive) => this.#addArchive("Node.js", archive, signal),
+        upload: (archive) => {
+          warnOnce(
+            "TUTTI_OPERATION",
+            "each session uploads Node.js to Spark, where about 250 MB of it stay on the disks of the driver and of each worker; install Node.js on the executors, and pass nodePath if it is not on their PATH",
+          );
+          return this.#addArchive("Node.js", archive, signal);
+        },
       }),
     );
   }

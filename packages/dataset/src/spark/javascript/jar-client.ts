@@ -12,6 +12,7 @@ import { rootOf, runOperation, type OperationOptions } from "../run-operation.ts
 import type { SparkSession } from "../session.ts";
 import type { PackedBlob } from "./blob-writer.ts";
 import { callRelation } from "./call-relation.ts";
+import type { FileRequest } from "./cluster-files.ts";
 import { failureOfJavaScript, testedVersions, untestedSpark } from "./task-failure.ts";
 
 /** Releases wait this long for a request that takes them along. */
@@ -78,6 +79,24 @@ export class JarClient {
       return await this.#send({ ...request, released }, options);
     } catch (thrown) {
       for (const id of released) this.#released.push(id);
+      throw thrown;
+    }
+  }
+
+  /** Reaches the cluster's storage from Spark's driver. */
+  readonly fileRequest: FileRequest = async (request, options) => {
+    const { json, parts } = await this.request<object>(request, options);
+    return { json, bytes: parts[0] ?? new Uint8Array() };
+  };
+
+  /** False if the cluster does not run the jar. */
+  async isAllowed(signal: AbortSignal): Promise<boolean> {
+    try {
+      await this.untilUploaded(signal);
+      return true;
+    } catch (thrown) {
+      if (thrown instanceof DatasetError && (thrown.code === "cannot-travel" || /HTTP 4[01]\d/.test(thrown.message)))
+        return false;
       throw thrown;
     }
   }

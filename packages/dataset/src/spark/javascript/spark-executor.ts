@@ -95,7 +95,9 @@ export class SparkExecutor implements JobRunner {
   /** Reports outputs as lost, so that their users compute them again. */
   forget(keys: readonly string[]): void {
     for (const key of keys) {
-      this.forget(this.kept.get(key)?.query?.keptKeys ?? []);
+      const { keptKeys = [], caches = [] } = this.kept.get(key)?.query ?? {};
+      this.forget(keptKeys);
+      for (const cache of caches) cache.doubt();
       this.release(key);
       this.events.emit("keptLost", { key, atMs: performance.now() });
     }

@@ -85,15 +85,16 @@ function exitError(details: string): RuntimeError | undefined {
   );
 }
 
-/** True if Spark has lost blocks that it cannot compute again. */
+/** True if Spark has lost blocks that it cannot compute again, also because the snapshot of their database has ended. */
 export function hasLostBlocks(thrown: unknown): boolean {
-  return runtimeErrorOf(thrown) === undefined && String(thrown).includes("CHECKPOINT_RDD_BLOCK_ID_NOT_FOUND");
+  return (
+    runtimeErrorOf(thrown) === undefined &&
+    /CHECKPOINT_RDD_BLOCK_ID_NOT_FOUND|invalid snapshot identifier|snapshot "[\w-]+" does not exist/.test(
+      String(thrown),
+    )
+  );
 }
 
 export function lostRows(cause: unknown): RuntimeError {
-  return new RuntimeError(
-    "kept-lost",
-    "cached rows were lost with an executor; if they belong to a frame, unpersist it and cache it again",
-    { cause },
-  );
+  return new RuntimeError("kept-lost", "cached rows were lost with an executor; run the action again", { cause });
 }

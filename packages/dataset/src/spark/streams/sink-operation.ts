@@ -3,12 +3,16 @@ import { DatasetError } from "../../base/dataset-error.ts";
 import { optionChecker, type OptionChecker } from "../../base/option-checker.ts";
 import { shorten } from "../../base/shorten.ts";
 import type { DirectoryTarget, TableStreamTarget } from "../../frame/streams/stream-target.ts";
+import type { SparkCluster } from "../../frame/tables/spark-table.ts";
+import { callStore } from "../../frame/tables/store-error.ts";
+import { isTableSink } from "../../frame/tables/write-to-sink.ts";
 import type { Schema } from "../../plan/data-type.ts";
 import { kafkaSinkOptions } from "../../kafka/kafka-sink.ts";
 import { checkDirectoryTarget } from "../../streaming/sinks/directory-sink.ts";
 import type { OutputMode } from "../../frame/streams/stream-sink.ts";
 import { tableIdentifier } from "../expression-message.ts";
 import { renamed, type NamedRelation } from "../relation.ts";
+import { convertedRows } from "../tables/converted-rows.ts";
 import type { WriteStreamOperationStartSchema } from "../wire/commands_pb.js";
 import { fileWriterOptions } from "../write-operation.ts";
 import { cannotMove } from "./cannot-move.ts";
@@ -21,11 +25,15 @@ const checkTableTarget: OptionChecker<TableStreamTarget> = optionChecker<TableSt
   { isStrict: true },
 );
 
+interface SinkInput {
+  readonly rows: NamedRelation;
+  readonly schema: Schema;
+  readonly mode: OutputMode;
+  readonly cluster: SparkCluster;
+}
+
 /** Returns the part of the start command that says which rows go where. */
-export function sinkOperation(
-  target: unknown,
-  { rows, schema, mode }: { readonly rows: NamedRelation; readonly schema: Schema; readonly mode: OutputMode },
-): StartInit {
+export async function sinkOperation(target: unknown, { rows, schema, mode, cluster }: SinkInput): Promise<StartInit> {
   const given = Object(target) as object;
   const kafka = kafkaSinkOptions.get(given);
   if (kafka !== undefined) {
@@ -43,6 +51,17 @@ export function sinkOperation(
     rows.relation,
     schema.map(({ name }) => name),
   ).relation;
+  if (isTableSink(target)) {
+    const job = { schema, mode: mode === "complete" ? "overwrite" : "append" } as const;
+    const sink = await callStore(target, () => target.spark?.writeStream?.(job, cluster));
+    if (sink === undefined)
+      throw cannotMove(`a stream to ${target.name}`, "write to deltaTable, { directory }, { table } or kafkaSink");
+    return {
+      input: convertedRows(input, { frame: schema, table: sink.schema, name: target.name }),
+      format: sink.format,
+      options: { ...sink.options, ...(sink.path !== undefined && { path: sink.path }) },
+    };
+  }
   if ("directory" in given) {
     const { directory, format, options, partitionBy } = checkDirectoryTarget(given as DirectoryTarget, schema);
     if (mode !== "append") throw new DatasetError("invalid-plan", `this sink supports only append mode, got ${mode}`);

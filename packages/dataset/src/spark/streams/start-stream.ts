@@ -1,10 +1,12 @@
 import { DatasetError } from "../../base/dataset-error.ts";
 import { computedRowsOf, type ComputedRows } from "../../frame/computed/computed-rows.ts";
 import type { FrameSession } from "../../frame/session/frame-session.ts";
+import { isTableSink } from "../../frame/tables/write-to-sink.ts";
 import type { PlanNode } from "../../plan/plan-node.ts";
 import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { checkStreamOptions } from "../../streaming/check-stream-options.ts";
 import { checkStream, hasWindowFunction, hasDistinctAggregate } from "../../streaming/check-stream.ts";
+import { sourceDescriptions } from "../../streaming/descriptions.ts";
 import type { ComputedInput } from "../../streaming/state/batch-inputs.ts";
 import { streamLeafOf } from "../../streaming/stream-leaves.ts";
 import { analyzeStream, readsStream, walkStream, type StreamPlan } from "../../streaming/stream-plan.ts";
@@ -13,16 +15,15 @@ import { mappedStage } from "../javascript/frame-bridge.ts";
 import { liftJsCalls } from "../javascript/lift-js-calls.ts";
 import { compileRelation, renamed, type NamedRelation, type PlanLeaves } from "../relation.ts";
 import { commandOf, runOperation } from "../run-operation.ts";
-import type { SparkSession } from "../session.ts";
-import type { SparkQueries, SparkQuery } from "../spark-queries.ts";
+import type { SparkHost, SparkQueries, SparkQuery } from "../spark-queries.ts";
+import { clusterOf, errorOfStores, type DescribedStore } from "../tables/spark-cluster.ts";
 import { cannotMove } from "./cannot-move.ts";
 import { createStreamHooks } from "./event-times.ts";
 import { sinkOperation, type StartInit } from "./sink-operation.ts";
 import { streamRelation } from "./source-relation.ts";
 import { watchQuery } from "./watch-query.ts";
 
-export interface StreamHost {
-  readonly spark: SparkSession;
+export interface StreamHost extends SparkHost {
   readonly queries: SparkQueries;
   readonly frames: FrameSession;
 }
@@ -43,7 +44,8 @@ export async function startStream(
   const rows = await compileStream(host, plan, options);
   let ids: { readonly id: string; readonly runId: string } | undefined;
   try {
-    const sink = sinkOperation(target, { rows, schema: plan.root.schema, mode });
+    const cluster = clusterOf(host, { signal: options.signal ?? host.session.closed });
+    const sink = await sinkOperation(target, { rows, schema: plan.root.schema, mode, cluster });
     if (checkpoint === undefined)
       throw cannotMove("a stream without a checkpoint", "pass a directory of the cluster's storage as checkpoint");
     const value = {
@@ -54,14 +56,15 @@ export async function startStream(
       queryName: options.name ?? "",
     };
     for await (const { responseType } of runOperation(
-      host.spark,
+      host.session,
       commandOf({ case: "writeStreamOperationStart", value }),
       {},
     ))
       if (responseType.case === "writeStreamOperationStartResult") ids = responseType.value.queryId;
   } catch (thrown) {
     // Spark expects JSON where our own checkpoints have their version.
-    if (!/Unrecognized token 'v\d+'/.test(String(thrown))) throw thrown;
+    if (!/Unrecognized token 'v\d+'/.test(String(thrown)))
+      throw errorOfStores(rows.errorOf(thrown), storesOf(plan, target));
     const message = `the checkpoint ${checkpoint} was written by createContext(), and Spark cannot continue it; use another directory`;
     throw new DatasetError("unreadable", message, { cause: thrown });
   } finally {
@@ -69,7 +72,17 @@ export async function startStream(
     rows.release();
   }
   if (ids === undefined) throw new DatasetError("query-failed", "Spark did not start the stream query");
-  return await watchQuery(host.spark, ids, options, host.frames.streams);
+  return await watchQuery(host.session, ids, options, host.frames.streams);
+}
+
+function storesOf(plan: StreamPlan, target: unknown): readonly DescribedStore[] {
+  const stores: DescribedStore[] = isTableSink(target) ? [target] : [];
+  walkStream(plan, (node) => {
+    const leaf = node.kind === "local" ? streamLeafOf(node.attachment) : undefined;
+    const description = leaf && sourceDescriptions.get(leaf.source);
+    if (description?.kind === "connector") stores.push(description.table);
+  });
+  return stores;
 }
 
 /** Returns Spark's trigger. Rejects the options that Spark does not have. */
@@ -147,5 +160,6 @@ async function compileStream(
     };
     return compileRelation(root, { ...leaves, leaf, stream: createStreamHooks(isStream, mode) });
   };
-  return await queries.open(plan.root, { local, scope }, { compile, isStream: true });
+  const caches = new Map(statics.flatMap((one) => [...queries.cachesOf(one)]));
+  return await queries.open(plan.root, { local, scope, compile, caches, isStream: true });
 }

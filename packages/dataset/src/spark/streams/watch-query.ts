@@ -20,8 +20,8 @@ type Result = StreamingQueryCommandResult["resultType"];
 type Status = Extract<Result, { case: "status" }>["value"];
 type QueryIds = { readonly id: string; readonly runId: string };
 
-/** Time between two requests for the status. Spark keeps the last 100 reports, so none is lost below 400 batches a second. */
-const pollMs = 250;
+/** Time between two requests for the status. It doubles while the query is idle. Spark keeps the last 100 reports. */
+const pollMs = { busy: 250, idle: 3000 } as const;
 
 /** Returns the handle of a query that Spark has started. Resolves when the sources have fixed where they start. */
 export async function watchQuery(
@@ -55,6 +55,8 @@ class WatchedQuery implements StreamQuery {
   readonly #receive: () => void;
   /** The time at which a requested stop no longer waits for the batch. undefined: no stop is requested. */
   #stopAtMs: number | undefined;
+  /** Aborts when a stop is requested, to end a long pause. */
+  readonly #stopping: AbortController = new AbortController();
   /** The last report that had no batch. */
   #idleReport: string | undefined;
 
@@ -120,17 +122,23 @@ class WatchedQuery implements StreamQuery {
 
   #requestStop(defaultMs: number): void {
     this.#stopAtMs ??= performance.now() + (this.#options.stopTimeoutMs ?? defaultMs);
+    this.#stopping.abort();
   }
 
   async #watch(onStarted: () => void): Promise<void> {
     /** The last finished batch when the stop was first noticed. */
     let stopBatch: number | undefined;
+    let hasStarted = false;
+    let pauseMs: number = pollMs.busy;
+    const signal = AbortSignal.any([this.#stopping.signal, this.#session.closed, this.#options.signal ?? []].flat());
     try {
       for (let status = await this.#status(); status.isActive; status = await this.#status()) {
         this.#phases.enter(phaseOf(status));
+        const before = this.#feed.last;
         await this.#report();
         const batch = this.#feed.last?.batch ?? -1;
-        if (batch >= 0 || !/^(?:Initializing|Getting offsets)/.test(status.statusMessage)) onStarted();
+        hasStarted ||= batch >= 0 || !/^(?:Initializing|Getting offsets)/.test(status.statusMessage);
+        if (hasStarted) onStarted();
         if (this.#options.signal?.aborted === true) this.#requestStop(defaultTimeoutsMs.abort);
         if (this.#stopAtMs !== undefined) {
           // Spark's own stop interrupts the batch.
@@ -145,7 +153,9 @@ class WatchedQuery implements StreamQuery {
             break;
           }
         }
-        await delay(pollMs);
+        const isIdle = hasStarted && before === this.#feed.last && !(status.isTriggerActive && status.isDataAvailable);
+        pauseMs = isIdle && !signal.aborted ? Math.min(2 * pauseMs, pollMs.idle) : pollMs.busy;
+        await delay(pauseMs, undefined, signal.aborted ? {} : { signal }).catch(() => undefined);
       }
       await this.#report();
     } catch (thrown) {

@@ -3,6 +3,7 @@ import type { FrameSource } from "../../frame/session/frame-source.ts";
 import { callStore } from "../../frame/tables/store-error.ts";
 import type { AnyTableSource } from "../../frame/tables/table-source.ts";
 import type { StreamSource } from "../../frame/streams/stream-source.ts";
+import { sourceDescriptions } from "../descriptions.ts";
 
 /** Reads the rows that are added to a table. */
 export function tableStreamSource(table: AnyTableSource, frames: FrameSource): StreamSource {
@@ -12,7 +13,7 @@ export function tableStreamSource(table: AnyTableSource, frames: FrameSource): S
       "invalid-argument",
       `${table.name} is a table, which is no source for streams; use read.from`,
     );
-  return {
+  const source: StreamSource = {
     isReplayable: true,
     location: `table:${table.name}`,
     ownsOffset: (offset) => callStore(table, () => stream.ownsOffset?.(offset) ?? false),
@@ -23,4 +24,6 @@ export function tableStreamSource(table: AnyTableSource, frames: FrameSource): S
     ...(typeof stream.lag === "function" && { lag: stream.lag.bind(stream) }),
     ...(stream.backlog && { backlog: stream.backlog.bind(stream) }),
   };
+  if (table.spark?.readStream !== undefined) sourceDescriptions.set(source, { kind: "connector", table });
+  return source;
 }
