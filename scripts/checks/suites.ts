@@ -119,6 +119,16 @@ export const suites: readonly Suite[] = [
   },
   {
     kind: "interop",
+    name: "spark-cluster",
+    about:
+      "Delta, PostgreSQL, overwrites and caches on Spark hosts with separate file systems, while executors are killed",
+    program: "packages/connectors/test/spark/main.ts",
+    tools: [...java, "micromamba", "openssl"],
+    nightly: "",
+    short: "--only job",
+  },
+  {
+    kind: "interop",
     name: "delta",
     about: "Delta tables that Python's deltalake writes and reads, locally and on S3, while workers are killed",
     program: "packages/connectors/test/delta/main.ts",

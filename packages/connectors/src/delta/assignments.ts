@@ -11,11 +11,18 @@ interface Assignment {
   readonly value: Column<never>;
 }
 
+/** The part of a transaction that names and describes its table. */
+export type AssignedTable = Pick<Transaction, "metadata"> & { readonly log: { readonly root: string } };
+
 /** Returns the columns of a new row. An update keeps the other columns of the row with this alias, except generated ones. */
 export function valuesOf(
-  { log, metadata }: Transaction,
+  { log, metadata }: AssignedTable,
   given: DeltaAssignments,
-  { alias, isUpdate }: { readonly alias: string; readonly isUpdate: boolean },
+  {
+    alias,
+    isUpdate,
+    keepsOthers = isUpdate,
+  }: { readonly alias: string; readonly isUpdate: boolean; readonly keepsOthers?: boolean },
 ): ReadonlyMap<string, Column<never>> {
   const fields = fieldsOf(metadata);
   const assignments = Object.entries(given).map(([name, value]): Assignment => {
@@ -29,7 +36,7 @@ export function valuesOf(
     );
   });
   const isWritten = (field: DeltaField): boolean =>
-    (isUpdate && generationOf(field) === undefined) || assignments.some(({ path }) => path[0] === field.name);
+    (keepsOthers && generationOf(field) === undefined) || assignments.some(({ path }) => path[0] === field.name);
   return new Map(fields.filter(isWritten).map((field) => [field.name, assigned(field, assignments, quoted(alias))]));
 }
 

@@ -1,11 +1,9 @@
 import { DatasetError, type FileWrite, type WriteJob, type WrittenTableFile } from "@tutti/dataset";
 import { storage } from "@tutti/dataset/tables";
-import { warnOnce } from "@tutti/stdx";
-import { invalidArgument } from "../shared/check-store-options.ts";
 import { tableExists } from "./conflicts.ts";
 import { deleteRows } from "./delete-rows.ts";
 import type { DeltaLog } from "./delta-log.ts";
-import type { DeltaOptions } from "./delta-options.ts";
+import { checkMode, type DeltaOptions } from "./delta-options.ts";
 import { addFileOf, layoutOf, rulesOf } from "./file-write.ts";
 import { runTransaction } from "./run-operation.ts";
 import { partitionKeyOf } from "./partitions.ts";
@@ -28,11 +26,7 @@ export async function beginWrite(log: DeltaLog, job: WriteJob, options: DeltaOpt
     uniqueKey,
   } = options;
   const isDynamic = partitionOverwriteMode === "dynamic";
-  for (const [name, isSet] of Object.entries({ overwriteSchema, replaceWhere, partitionOverwriteMode: isDynamic }))
-    if (isSet && mode !== "overwrite")
-      throw invalidArgument(`deltaTable: ${name} requires the mode overwrite, got ${mode}`);
-  if (uniqueKey !== undefined && mode === "overwrite")
-    throw invalidArgument("deltaTable: uniqueKey cannot be used with the mode overwrite; call dropDuplicates instead");
+  checkMode(root, mode, options);
   const base = await log.latest(signal);
   if (base === undefined) await checkUnused(root, signal);
   else {
@@ -51,11 +45,6 @@ export async function beginWrite(log: DeltaLog, job: WriteJob, options: DeltaOpt
   const key = upsertKey ?? uniqueKey;
   if (key !== undefined && mode !== "overwrite")
     return beginUpsert(transaction, { key, updates: upsertKey !== undefined, mergeSchema });
-  if (upsertKey !== undefined)
-    warnOnce(
-      "TUTTI_IGNORED_OPTION",
-      `${root}: an overwrite ignores upsertKey, and replaces all rows; to upsert, use the mode append`,
-    );
   const { computed, checks } = rulesOf(metadata, job.schema);
   return {
     ...layout,
@@ -110,7 +99,11 @@ async function checkUnused(root: string, signal: AbortSignal | undefined): Promi
   };
   const other = await foreignIn(root);
   if (other === undefined || (await storage.stat(storage.join(root, "_delta_log"), { signal })) !== undefined) return;
-  throw new DatasetError(
+  throw foreignFiles(root, other);
+}
+
+export function foreignFiles(root: string, other: string): DatasetError {
+  return new DatasetError(
     "output-exists",
     `${root} is not a Delta table, but has files such as ${other}; write to another directory`,
   );

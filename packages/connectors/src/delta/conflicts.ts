@@ -1,6 +1,8 @@
 import { realpath } from "node:fs/promises";
 import { isDeepStrictEqual } from "node:util";
 import { DatasetError, type TableRead } from "@tutti/dataset";
+import { throwIfAborted } from "@tutti/dataset/tables";
+import { retry } from "@tutti/stdx";
 import { reportStaleRead } from "../shared/stale-read.ts";
 import type { Action, Metadata } from "./actions.ts";
 import { commitOf } from "./delta-log.ts";
@@ -55,6 +57,16 @@ export function conflict(root: string, what: string): DatasetError {
 /** True if a new transaction on the latest version may succeed. */
 export function isConflict(thrown: unknown): boolean {
   return thrown instanceof CommitConflict;
+}
+
+const conflictRetries = { attemptsMax: 10, firstDelayMs: 20, delayMsMax: 2000, isRetryable: isConflict };
+
+/** Starts a change again after a conflict. */
+export async function retryConflicts<T>(attempt: () => Promise<T>, signal: AbortSignal | undefined): Promise<T> {
+  return await retry(attempt, { ...conflictRetries, signal }).catch((thrown: unknown) => {
+    if (isConflict(thrown)) throwIfAborted(signal);
+    throw thrown;
+  });
 }
 
 /** Throws unless the transaction would have had the same result on `latest`. Returns the metadata of its commit. */

@@ -1,4 +1,5 @@
 import type { DataFrame, FrameSource, QueryOptions, Shape } from "@tutti/dataset";
+import { isOnSpark } from "@tutti/dataset/tables";
 import { invalidArgument } from "../shared/check-store-options.ts";
 import { valuesOf } from "./assignments.ts";
 import { changeRows, readTarget } from "./change-rows.ts";
@@ -29,7 +30,9 @@ import type {
   DeltaVacuumOptions,
 } from "./operation-options.ts";
 import { restore } from "./restore.ts";
-import { repeatTransaction, runOperation } from "./run-operation.ts";
+import { repeatTransaction, runOperation, type OperationCall } from "./run-operation.ts";
+import { deleteOnSpark, mergeOnSpark, updateOnSpark } from "./spark/row-statements.ts";
+import { optimizeOnSpark, restoreOnSpark, setPropertiesOnSpark, vacuumOnSpark } from "./spark/table-statements.ts";
 import { columnOf, predicateOf, type Summary, type Transaction } from "./transaction.ts";
 import { vacuum } from "./vacuum.ts";
 
@@ -62,22 +65,24 @@ export function createOperations(log: DeltaLog, table: DeltaOptions): DeltaOpera
     throw invalidArgument(`${caller}: the first argument must be a context, as in table.${caller}(tutti, { … })`);
   };
   const run = <Metrics extends object>(
-    input: DataFrame,
-    options: QueryOptions,
+    call: Omit<OperationCall<DeltaCommit & Metrics>, "log">,
     plan: (transaction: Transaction) => Promise<Summary<Metrics>>,
   ): Promise<DeltaCommit & Metrics> =>
-    runOperation({ log, input, options }, (operation) => repeatTransaction(operation, plan));
+    runOperation({ ...call, log }, (operation) => repeatTransaction(operation, plan));
   return {
     async merge(source, options) {
       checkLatest(table);
       if (typeof source?.selectExpr !== "function")
         throw invalidArgument("merge: the first argument must be a frame, as in table.merge(frame, { on, … })");
       checkMerge(options);
-      // The alias makes it another frame, so that a cache of the caller stays.
-      const input = source.alias("source").cache() as unknown as DataFrame;
+      // The alias makes it another frame, so that a cache of the caller stays. On Spark, Delta keeps the source itself.
+      const aliased = source.alias("source") as unknown as DataFrame;
+      const input = isOnSpark(source) ? aliased : aliased.cache();
       const plan = { ...options, mergeSchema: table.mergeSchema === true };
       try {
-        return await run(input, options, (transaction) => mergeRows(transaction, input, plan));
+        return await run({ input, options, onSpark: (change) => mergeOnSpark(change, plan) }, (transaction) =>
+          mergeRows(transaction, input, plan),
+        );
       } finally {
         // A failure here must not hide the outcome of the commit.
         await input.unpersist().catch(() => undefined);
@@ -86,41 +91,52 @@ export function createOperations(log: DeltaLog, table: DeltaOptions): DeltaOpera
     async update(tutti, options) {
       const input = inputOf("update", tutti);
       checkUpdate(options);
-      return await run(input, options, (transaction) => updateRows(transaction, options));
+      return await run({ input, options, onSpark: (change) => updateOnSpark(change, options) }, (transaction) =>
+        updateRows(transaction, options),
+      );
     },
     async delete(tutti, options) {
       const input = inputOf("delete", tutti);
       checkDelete(options);
-      return await run(input, options, async (transaction) => {
+      return await run({ input, options, onSpark: (change) => deleteOnSpark(change, options) }, async (transaction) => {
         const numDeletedRows = await deleteRows(transaction, options.where, options.targetAlias);
         return { name: "DELETE", parameters: predicateOf(options.where), metrics: { numDeletedRows } };
       });
     },
     async optimize(tutti, options = {}) {
       checkOptimize(options);
-      return await run(inputOf("optimize", tutti), options, (transaction) => optimize(transaction, options));
+      return await run(
+        { input: inputOf("optimize", tutti), options, onSpark: (change) => optimizeOnSpark(change, options) },
+        (transaction) => optimize(transaction, options),
+      );
     },
     async vacuum(tutti, options = {}) {
       checkVacuum(options);
-      return await runOperation({ log, input: inputOf("vacuum", tutti), options }, (operation) =>
-        vacuum(operation, options),
+      return await runOperation(
+        { log, input: inputOf("vacuum", tutti), options, onSpark: (change) => vacuumOnSpark(change, options) },
+        (operation) => vacuum(operation, options),
       );
     },
     async restore(tutti, options = {}) {
       const input = inputOf("restore", tutti);
       checkRestore(options);
-      return await run(input, options, (transaction) => restore(transaction, options));
+      return await run({ input, options, onSpark: (change) => restoreOnSpark(change, options) }, (transaction) =>
+        restore(transaction, options),
+      );
     },
     async setProperties(tutti, properties, options = {}) {
       const input = inputOf("setProperties", tutti);
       checkProperties(properties, options);
-      return await run(input, options, async (transaction) => {
-        const entries = Object.entries({ ...transaction.metadata.configuration, ...properties }).filter(
-          ([, value]) => value !== null,
-        );
-        transaction.metadata = { ...transaction.metadata, configuration: Object.fromEntries(entries) };
-        return { name: "SET TBLPROPERTIES", parameters: { properties: JSON.stringify(properties) }, metrics: {} };
-      });
+      return await run<object>(
+        { input, options, onSpark: (change) => setPropertiesOnSpark(change, properties) },
+        async (transaction) => {
+          const entries = Object.entries({ ...transaction.metadata.configuration, ...properties }).filter(
+            ([, value]) => value !== null,
+          );
+          transaction.metadata = { ...transaction.metadata, configuration: Object.fromEntries(entries) };
+          return { name: "SET TBLPROPERTIES", parameters: { properties: JSON.stringify(properties) }, metrics: {} };
+        },
+      );
     },
   };
 }

@@ -1,4 +1,5 @@
-import { showValue, type OptionNames } from "@tutti/stdx";
+import type { WriteJob } from "@tutti/dataset";
+import { showValue, warnOnce, type OptionNames } from "@tutti/stdx";
 import {
   checkColumnNames,
   checkCounts,
@@ -103,6 +104,27 @@ export function checkLatest({ version, timestamp }: DeltaOptions): void {
   if (version !== undefined || timestamp !== undefined)
     throw invalidArgument(
       "deltaTable: version and timestamp apply only to reads; write to a table without them, and give a stream startingVersion",
+    );
+}
+
+export function warnOfStreamOptions({ startingVersion }: DeltaOptions): void {
+  if (startingVersion !== undefined)
+    warnOnce("TUTTI_IGNORED_OPTION", "deltaTable: read.from ignores startingVersion, which applies only to streams");
+}
+
+/** Reports the options that do not fit the mode of a write. */
+export function checkMode(root: string, mode: WriteJob["mode"], options: DeltaOptions): void {
+  const { overwriteSchema, replaceWhere, partitionOverwriteMode, upsertKey, uniqueKey } = options;
+  const isDynamic = partitionOverwriteMode === "dynamic";
+  for (const [name, isSet] of Object.entries({ overwriteSchema, replaceWhere, partitionOverwriteMode: isDynamic }))
+    if (isSet && mode !== "overwrite")
+      throw invalidArgument(`deltaTable: ${name} requires the mode overwrite, got ${mode}`);
+  if (uniqueKey !== undefined && mode === "overwrite")
+    throw invalidArgument("deltaTable: uniqueKey cannot be used with the mode overwrite; call dropDuplicates instead");
+  if (upsertKey !== undefined && mode === "overwrite")
+    warnOnce(
+      "TUTTI_IGNORED_OPTION",
+      `${root}: an overwrite ignores upsertKey, and replaces all rows; to upsert, use the mode append`,
     );
 }
 

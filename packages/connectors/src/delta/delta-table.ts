@@ -1,6 +1,6 @@
 import path from "node:path";
 import type { TableSink, TableSource } from "@tutti/dataset";
-import { showValue, warnOnce } from "@tutti/stdx";
+import { showValue } from "@tutti/stdx";
 import { invalidArgument } from "../shared/check-store-options.ts";
 import { beginWrite } from "./begin-write.ts";
 import { createDeltaLog } from "./delta-log.ts";
@@ -8,7 +8,8 @@ import { readDetail, type DeltaDetail } from "./detail.ts";
 import { readHistory, type DeltaHistoryEntry, type DeltaHistoryOptions } from "./history.ts";
 import { openTable } from "./open-table.ts";
 import { createOperations, type DeltaOperations } from "./delta-operations.ts";
-import { checkDeltaOptions, checkLatest, timeMsOf, type DeltaOptions } from "./delta-options.ts";
+import { checkDeltaOptions, checkLatest, timeMsOf, warnOfStreamOptions, type DeltaOptions } from "./delta-options.ts";
+import { describeToSpark } from "./spark/describe-to-spark.ts";
 import { keptBatches, warnOfRestore, type KeptBatches } from "./stream-batches.ts";
 import { DeltaStream } from "./table-stream.ts";
 
@@ -50,6 +51,7 @@ export function deltaTable(directory: string, options: DeltaOptions = {}): Delta
     ...createOperations(log, options),
     name: root,
     announcesChanges: true,
+    spark: describeToSpark(root, options),
     async history(own = {}) {
       checkLatest(options);
       return await readHistory(root, own);
@@ -60,11 +62,7 @@ export function deltaTable(directory: string, options: DeltaOptions = {}): Delta
     },
     isUpsert: options.upsertKey !== undefined,
     open({ signal }) {
-      if (options.startingVersion !== undefined)
-        warnOnce(
-          "TUTTI_IGNORED_OPTION",
-          "deltaTable: read.from ignores startingVersion, which applies only to streams",
-        );
+      warnOfStreamOptions(options);
       return openTable(log, { version, timeMs, signal });
     },
     stream() {

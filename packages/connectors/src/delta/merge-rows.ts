@@ -1,6 +1,7 @@
 import { DatasetError, expr, lit, t, type Column, type DataFrame, type Row, type Schema } from "@tutti/dataset";
 import { findByName } from "../shared/find-by-name.ts";
-import { fieldsAt, pathsOf, updatedValue, valuesOf } from "./assignments.ts";
+import type { Metadata } from "./actions.ts";
+import { fieldsAt, pathsOf, updatedValue, valuesOf, type AssignedTable } from "./assignments.ts";
 import { changeRows, readTarget, type Clause } from "./change-rows.ts";
 import { dataTypeOf, fieldsOf, quoted } from "./delta-schema.ts";
 import { generationOf } from "./file-write.ts";
@@ -38,13 +39,7 @@ export async function mergeRows(
   const { log, job, base } = transaction;
   // The staged rows of an upsert have all nested fields of the table, so only its frame shows which are given.
   const schema = plan.isUpsert === true ? job.schema : await input.schema(queryOptionsOf(transaction));
-  if (plan.mergeSchema) {
-    const all = [...whenMatched, ...whenNotMatched].map((clause) => assignmentsOf(clause) ?? {});
-    const paths = all.flatMap((one) =>
-      one === "all" ? schema.map(({ name }) => [name]) : Object.keys(one).flatMap((name) => pathsOf(name, targetAlias)),
-    );
-    transaction.metadata = mergedMetadata(transaction.metadata, fieldsAt(schema, paths));
-  }
+  transaction.metadata = metadataAfter(transaction.metadata, schema, plan);
   const clauseOf = (clause: DeltaMatchedClause | DeltaInsertClause): Clause => {
     const condition = clause.condition === undefined ? undefined : columnOf<boolean>(clause.condition);
     const given = assignmentsOf(clause);
@@ -60,11 +55,7 @@ export async function mergeRows(
   const files = await log.filesOf(base, job.signal);
   const [source, target] = [input.alias(sourceAlias), readTarget(transaction, files).alias(targetAlias)];
   const key: readonly string[] = Array.isArray(on) ? on : [];
-  const equalities = key.map(
-    (name) =>
-      `${quoted(targetAlias)}.${quoted(name)} ${plan.isUpsert === true ? "<=>" : "="} ${quoted(sourceAlias)}.${quoted(name)}`,
-  );
-  const predicate = key.length > 0 ? equalities.join(" and ") : (on as DeltaExpression);
+  const predicate = joinConditionOf(plan);
   const condition = columnOf<boolean>(predicate);
   const candidates = (await keyRanges(transaction, input, key)).reduce((rows, range) => rows.filter(range), target);
   const counts = await changeRows(transaction, files, [
@@ -80,13 +71,38 @@ export async function mergeRows(
   return { name: "MERGE", parameters: predicateOf(predicate), metrics };
 }
 
-function assignmentsOf(clause: DeltaMatchedClause | DeltaInsertClause): DeltaAssignments | "all" | undefined {
+/** Adds the columns that a merge with `mergeSchema` writes. */
+export function metadataAfter(metadata: Metadata, source: Schema, plan: MergePlan): Metadata {
+  const { whenMatched = [], whenNotMatched = [], targetAlias = "target", mergeSchema } = plan;
+  if (!mergeSchema) return metadata;
+  const all = [...whenMatched, ...whenNotMatched].map((clause) => assignmentsOf(clause) ?? {});
+  const paths = all.flatMap((one) =>
+    one === "all" ? source.map(({ name }) => [name]) : Object.keys(one).flatMap((name) => pathsOf(name, targetAlias)),
+  );
+  return mergedMetadata(metadata, fieldsAt(source, paths));
+}
+
+export function joinConditionOf({
+  on,
+  sourceAlias = "source",
+  targetAlias = "target",
+  isUpsert,
+}: MergePlan): DeltaExpression {
+  if (!Array.isArray(on)) return on as DeltaExpression;
+  const equalities = (on as readonly string[]).map(
+    (name) =>
+      `${quoted(targetAlias)}.${quoted(name)} ${isUpsert === true ? "<=>" : "="} ${quoted(sourceAlias)}.${quoted(name)}`,
+  );
+  return equalities.join(" and ");
+}
+
+export function assignmentsOf(clause: DeltaMatchedClause | DeltaInsertClause): DeltaAssignments | "all" | undefined {
   return "update" in clause ? clause.update : "insert" in clause ? clause.insert : undefined;
 }
 
 /** As in Delta, columns that only the source has are not written. */
-function allColumns(
-  { log, metadata }: Transaction,
+export function allColumns(
+  { log, metadata }: AssignedTable,
   source: Schema,
   plan: MergePlan & { readonly isUpdate: boolean },
 ): DeltaAssignments {

@@ -1,11 +1,11 @@
 import type { DataFrame, QueryOptions, TableSink } from "@tutti/dataset";
-import { throwIfAborted } from "@tutti/dataset/tables";
-import { retry } from "@tutti/stdx";
+import { isOnSpark } from "@tutti/dataset/tables";
 import { maintain } from "./maintain.ts";
 import { commit, type Outcome } from "./commit.ts";
-import { isConflict } from "./conflicts.ts";
+import { retryConflicts } from "./conflicts.ts";
 import { notATable, type DeltaLog } from "./delta-log.ts";
 import type { DeltaCommit } from "./operation-options.ts";
+import { beginChange, deltaJar, type SparkChange } from "./spark/spark-change.ts";
 import { checkWritable } from "./table-features.ts";
 import { createTransaction, type Operation, type Summary, type Transaction } from "./transaction.ts";
 
@@ -18,8 +18,6 @@ export async function runTransaction<Metrics extends object>(
   if (outcome.version !== undefined) await maintain(transaction, outcome.version);
   return outcome;
 }
-
-const conflictRetries = { attemptsMax: 10, firstDelayMs: 20, delayMsMax: 2000, isRetryable: isConflict };
 
 /** Plans and commits a transaction, and starts again on the latest version after a conflict. `first` replaces the first transaction. */
 export async function repeatTransaction<Metrics extends object>(
@@ -45,10 +43,16 @@ export async function repeatTransaction<Metrics extends object>(
     );
     return { version, ...metrics };
   };
-  return await retry(attempt, { ...conflictRetries, signal }).catch((thrown: unknown) => {
-    if (isConflict(thrown)) throwIfAborted(signal);
-    throw thrown;
-  });
+  return await retryConflicts(attempt, signal);
+}
+
+export interface OperationCall<T> {
+  readonly log: DeltaLog;
+  /** On Spark, the source of a merge. */
+  readonly input: DataFrame;
+  readonly options: QueryOptions;
+  /** Replaces the work if the frame belongs to `connectSpark`. */
+  readonly onSpark: (change: SparkChange) => Promise<T>;
 }
 
 /**
@@ -56,7 +60,7 @@ export async function repeatTransaction<Metrics extends object>(
  * was computed, if that is cached.
  */
 export async function runOperation<T>(
-  { log, input, options }: { readonly log: DeltaLog; readonly input: DataFrame; readonly options: QueryOptions },
+  { log, input, options, onSpark }: OperationCall<T>,
   work: (operation: Operation) => Promise<T>,
 ): Promise<T> {
   const { signal, timeoutMs, onProgress } = options;
@@ -65,10 +69,19 @@ export async function runOperation<T>(
     name: log.root,
     announcesChanges: true,
     begin: async (job) => void (await (working = work({ log, job, onProgress }))),
+    spark: {
+      jar: deltaJar,
+      async write(job, writer) {
+        await (working = retryConflicts(
+          async () => await onSpark(await beginChange({ root: log.root, job, writer })),
+          job.signal,
+        ));
+        return 0;
+      },
+    },
   };
-  await input
-    .limit(0)
-    .write.mode("append")
-    .to(sink, { ...(signal && { signal }), ...(timeoutMs !== undefined && { timeoutMs }) });
+  const limits = { ...(signal && { signal }), ...(timeoutMs !== undefined && { timeoutMs }) };
+  if (isOnSpark(input)) await input.write.mode("append").to(sink, { ...limits, ...(onProgress && { onProgress }) });
+  else await input.limit(0).write.mode("append").to(sink, limits);
   return await (working as Promise<T>);
 }

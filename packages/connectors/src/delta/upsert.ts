@@ -1,8 +1,8 @@
-import { DatasetError, expr, type FileWrite } from "@tutti/dataset";
+import { DatasetError, expr, type FileWrite, type Schema } from "@tutti/dataset";
 import { findByName } from "../shared/find-by-name.ts";
 import { fieldsOf } from "./delta-schema.ts";
 import { addFileOf, layoutOf } from "./file-write.ts";
-import { mergeRows } from "./merge-rows.ts";
+import { mergeRows, type MergePlan } from "./merge-rows.ts";
 import { repeatTransaction } from "./run-operation.ts";
 import { discardFiles, queryOptionsOf, readFiles, type Transaction } from "./transaction.ts";
 import { keptMetadata } from "./write-metadata.ts";
@@ -14,28 +14,37 @@ interface UpsertOptions {
   readonly mergeSchema: boolean;
 }
 
+/** Returns the merge that upserts a frame with these columns. */
+export function upsertPlan(schema: Schema, { key, updates }: Omit<UpsertOptions, "mergeSchema">): MergePlan {
+  const missing = key.find((name) => findByName(schema, name) === undefined);
+  if (missing !== undefined)
+    throw new DatasetError(
+      "unknown-column",
+      `${updates ? "upsertKey" : "uniqueKey"} names the column ${JSON.stringify(missing)}, which the frame lacks`,
+    );
+  return {
+    on: key,
+    whenMatched: updates ? [{ update: "all" }] : [],
+    whenNotMatched: [{ insert: "all" }],
+    mergeSchema: false,
+    isUpsert: true,
+  };
+}
+
+export function repeatedKeyMessage(root: string, key: readonly string[]): string {
+  return `${root} was not written: several rows have the same upsertKey (${key.join(", ")}); call dropDuplicates first`;
+}
+
 /** Returns a write whose tasks stage the frame's columns in temporary files. Its commit merges these into the table. */
 export function beginUpsert(first: Transaction, { key, updates, mergeSchema }: UpsertOptions): FileWrite {
   const {
     log: { root },
     job,
   } = first;
-  const missing = key.find((name) => findByName(job.schema, name) === undefined);
-  if (missing !== undefined)
-    throw new DatasetError(
-      "unknown-column",
-      `${updates ? "upsertKey" : "uniqueKey"} names the column ${JSON.stringify(missing)}, which the frame lacks`,
-    );
+  const plan = upsertPlan(job.schema, { key, updates });
   const fields = fieldsOf(first.metadata).filter(({ name }) => findByName(job.schema, name) !== undefined);
   const metadata = { ...first.metadata, schemaString: JSON.stringify({ fields }), partitionColumns: [] };
   const layout = layoutOf(metadata, root);
-  const plan = {
-    on: key,
-    whenMatched: updates ? [{ update: "all" } as const] : [],
-    whenNotMatched: [{ insert: "all" }],
-    mergeSchema: false,
-    isUpsert: true,
-  } as const;
   return {
     ...layout,
     async commit(written) {
@@ -43,10 +52,8 @@ export function beginUpsert(first: Transaction, { key, updates, mergeSchema }: U
       try {
         const source = readFiles(first, files, { metadata });
         const counts = source.groupBy(...key).agg(() => ({ __tutti_count: expr("count(*)") }));
-        if (updates && !(await counts.filter(expr<boolean>("__tutti_count > 1")).isEmpty(queryOptionsOf(first)))) {
-          const what = `${root} was not written: several rows have the same upsertKey (${key.join(", ")})`;
-          throw new DatasetError("write-failed", `${what}; call dropDuplicates first`);
-        }
+        if (updates && !(await counts.filter(expr<boolean>("__tutti_count > 1")).isEmpty(queryOptionsOf(first))))
+          throw new DatasetError("write-failed", repeatedKeyMessage(root, key));
         const merge = (transaction: Transaction): ReturnType<typeof mergeRows> => {
           if (transaction.base !== undefined)
             transaction.metadata = keptMetadata(job, transaction.base, { mergeSchema, root });

@@ -16,7 +16,7 @@ import type { Snapshot } from "./snapshot.ts";
 
 /** Returns the metadata for a write that creates a table, or replaces its columns. */
 export function newMetadata(
-  { schema, partitionBy }: WriteJob,
+  { schema, partitionBy }: Pick<WriteJob, "schema" | "partitionBy">,
   base: Snapshot | undefined,
   properties: Metadata["configuration"],
 ): Metadata {
@@ -46,8 +46,8 @@ export function newMetadata(
 
 /** Checks a write against the columns of its table. Returns the same metadata, unless `mergeSchema` adds columns. */
 export function keptMetadata(
-  { schema, partitionBy }: WriteJob,
-  { metadata }: Snapshot,
+  { schema, partitionBy }: Pick<WriteJob, "schema" | "partitionBy">,
+  { metadata }: Pick<Snapshot, "metadata">,
   { mergeSchema, root }: { readonly mergeSchema: boolean; readonly root: string },
 ): Metadata {
   const { partitionColumns } = metadata;

@@ -19,17 +19,12 @@ export async function beginWrite(
   options: CheckedOptions,
   job: WriteJob,
 ): Promise<RowWrite<StagingPart, StagedAttempt> | undefined> {
-  if (options.table === undefined) throw invalidArgument("postgresTable: a write requires table, got query");
-  if (job.partitionBy.length > 0)
-    throw invalidArgument(
-      "postgresTable: partitionBy does not apply; create a partitioned table in PostgreSQL, and write to it",
-    );
-  const plan = await withSession(accessOf(options, job.signal), (session) => planWrite(session, options, job));
+  const plan = await prepareWrite(options, job);
   if (plan === undefined) return undefined;
-  const { columns, changedOids } = plan;
+  const { columns } = plan;
   const staging = `${plan.stagingSchema}.tutti_staging_${job.id.replaceAll("-", "")}`;
   const write = job.hasWorkers === false ? localWrite(plan) : await sharedWrite(plan, staging);
-  if (changedOids.length > 0) changingWrites.set(job.id, { oids: changedOids, isOverwrite: job.mode === "overwrite" });
+  announceWrite(plan);
   return {
     ...write,
     schema: columns.map(({ field }) => field),
@@ -43,6 +38,23 @@ export async function beginWrite(
       await write.abort();
     },
   };
+}
+
+type PreparedWrite = PlannedWrite & { readonly changedOids: readonly number[] };
+
+/** undefined: there is nothing to write. */
+export async function prepareWrite(options: CheckedOptions, job: WriteJob): Promise<PreparedWrite | undefined> {
+  if (options.table === undefined) throw invalidArgument("postgresTable: a write requires table, got query");
+  if (job.partitionBy.length > 0)
+    throw invalidArgument(
+      "postgresTable: partitionBy does not apply; create a partitioned table in PostgreSQL, and write to it",
+    );
+  return await withSession(accessOf(options, job.signal), (session) => planWrite(session, options, job));
+}
+
+/** Makes the reads of a write take checksums of the tables that it changes. */
+export function announceWrite({ job, changedOids }: PreparedWrite): void {
+  if (changedOids.length > 0) changingWrites.set(job.id, { oids: changedOids, isOverwrite: job.mode === "overwrite" });
 }
 
 /** Returns the last batch of a stream that the table has; for null, of any one stream. undefined: there is none. */
@@ -68,11 +80,7 @@ async function findTarget(session: Session, options: CheckedOptions): Promise<Ta
 }
 
 /** undefined: there is nothing to write. */
-async function planWrite(
-  session: Session,
-  options: CheckedOptions,
-  job: WriteJob,
-): Promise<(PlannedWrite & { readonly changedOids: readonly number[] }) | undefined> {
+async function planWrite(session: Session, options: CheckedOptions, job: WriteJob): Promise<PreparedWrite | undefined> {
   const { name, upsertKey = [] } = options;
   const { relation, ...place } = await findTarget(session, options);
   if (relation !== undefined && job.mode === "ignore") return undefined;

@@ -9,7 +9,7 @@ import { checkUrlParameters } from "./url-parameters.ts";
 export interface PostgresOptions extends ReconnectOptions {
   /** Such as `postgres://app@db:5432/shop?sslmode=verify-full`. Default: the variables `PGHOST`, `PGDATABASE`, `PGUSER` … */
   readonly url?: string;
-  /** Default: the password of the URL, the variable `passwordVariable`, or `~/.pgpass`. It is never sent to workers. */
+  /** Default: the password of the URL, the variable `passwordVariable`, or `~/.pgpass`. It is sent to Spark, but never to Tutti's workers. */
   readonly password?: string;
   /** The environment variable from which workers take the password. Default: `PGPASSWORD`. */
   readonly passwordVariable?: string;
@@ -29,7 +29,7 @@ export interface PostgresOptions extends ReconnectOptions {
   readonly upsertKey?: readonly string[];
   /** The size of the pool that a thread has for this server and login. Default: 10. `pg`: `max`. */
   readonly connectionsMax?: number;
-  /** The schema for the staging tables of workers, and for `tutti_stream_batches`. Default: that of the table. */
+  /** The schema for the staging tables of workers and of Spark, and for `tutti_stream_batches`. Default: that of the table. */
   readonly stagingSchema?: string;
 }
 

@@ -3,6 +3,9 @@ import { beginWrite, readLastBatch } from "./begin-write.ts";
 import { openTable } from "./open-table.ts";
 import { checkPostgresOptions, type PostgresOptions } from "./postgres-options.ts";
 import type { PostgresSplit } from "./read-split.ts";
+import { jdbcJar } from "./spark/jdbc-options.ts";
+import { openOnSpark } from "./spark/open-on-spark.ts";
+import { writeOnSpark } from "./spark/write-on-spark.ts";
 import type { StagedAttempt, StagingPart } from "./write-rows.ts";
 
 /** A source for `read.from`, and a sink for `write.to` and `writeTo`. */
@@ -28,6 +31,11 @@ export function postgresTable(options: PostgresOptions): PostgresTable {
     name: checked.name,
     announcesChanges: true,
     isUpsert: checked.upsertKey !== undefined,
+    spark: {
+      jar: jdbcJar,
+      open: (opening) => openOnSpark(checked, opening),
+      write: (job, writer) => writeOnSpark(checked, job, writer),
+    },
     open: (opening) => openTable(checked, opening),
     lastBatch: (queryId) => readLastBatch(checked, queryId),
     hasBatches: async () => (await readLastBatch(checked, null)) !== undefined,

@@ -8,15 +8,14 @@ import { loginOf, openSession, rollBack, type Session } from "./session.ts";
 export const beginRead = `BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY;
 SET LOCAL synchronize_seqscans = off; SET LOCAL max_parallel_workers_per_gather = 0`;
 
+/** The query of {@link findRewritten}. `pg_class` shows the snapshot, and the functions show the present. */
+export const rewrittenSql = `SELECT relation::regclass::text AS name FROM pg_locks WHERE pid = pg_backend_pid() AND relation >= 16384
+  AND (SELECT relfilenode = coalesce(pg_relation_filenode(oid), 0) AND relname = ANY (parse_ident(oid::regclass::text))
+    FROM pg_class WHERE oid = relation) IS NOT TRUE AND pg_get_indexdef(relation) IS NULL`;
+
 /** Returns a locked table that was truncated, rewritten or replaced after the snapshot. The snapshot would show wrong rows of it. */
 export async function findRewritten({ query }: Session): Promise<string | undefined> {
-  // `pg_class` shows the snapshot, and the functions show the present.
-  const { rows } = await query<{ name: string }>(
-    `SELECT relation::regclass::text AS name FROM pg_locks WHERE pid = pg_backend_pid() AND relation >= 16384
-     AND (SELECT relfilenode = coalesce(pg_relation_filenode(oid), 0) AND relname = ANY (parse_ident(oid::regclass::text))
-       FROM pg_class WHERE oid = relation) IS NOT TRUE AND pg_get_indexdef(relation) IS NULL`,
-  );
-  return rows[0]?.name;
+  return (await query<{ name: string }>(rewrittenSql)).rows[0]?.name;
 }
 
 const byQuery = new WeakMap<TableQuery, Map<string, QuerySnapshot>>();

@@ -53,6 +53,11 @@ export function withParameters(query: string, sqlOf: (index: number) => string):
   );
 }
 
+/** Doubles the question marks of operators, which JDBC would take as parameters. */
+export function forJdbc(query: string): string {
+  return query.replaceAll(new RegExp(`${token.source}|\\?`, token.flags), (one) => (one === "?" ? "??" : one));
+}
+
 /** Returns a query as an item of `FROM`. It may end with a semicolon or a comment. */
 export function asSubquery(query: string): string {
   let count = 0;
