@@ -48,6 +48,7 @@ export const packageGuides = [
       page("Graphs", "graph"),
       page("Machine learning", "ml"),
       page("Run on Apache Spark", "spark"),
+      page("Spark reference", "spark-reference"),
     ],
   },
   {

@@ -164,7 +164,7 @@ const dataset: readonly TopicGroup[] = [
         title: "Sources and sinks",
         page: "table-sources",
         names:
-          /Table|Scan|Split|Write|Task|^Filter|Pushdown|RowCheck|CsvBatch|Delimited|StoredName|ColumnStatistics|ModuleFunction|Secrets/,
+          /Table|Scan|Split|Write|Task|^Filter|Pushdown|RowCheck|CsvBatch|Delimited|StoredName|ColumnStatistics|ModuleFunction|Secrets|^Spark(Cluster|DataSource|Save)/,
       },
       { title: "Storage and contract tests", page: "tables", entry: "/tables" },
     ],

@@ -23,6 +23,16 @@ const onSpark = (file: string, name: string): Evidence => [
   "spark",
 ];
 
+const store = (suite: string, sparkTest?: string): readonly (readonly Evidence[])[] => [
+  [[`connectors/test/${suite}/main.ts`, "checkStore(", suite]],
+  [["connectors/test/interop/check-store.ts", "although a worker is killed", suite]],
+  [
+    sparkTest === undefined
+      ? ["dataset/test/spark/managed-services.long.test.ts", "a table without a description for Spark is rejected"]
+      : [`connectors/test/spark/check-${suite}.ts`, sparkTest, "spark-cluster"],
+  ],
+];
+
 /** For each feature: in process; on Tutti's servers and workers; on ZooKeeper, Kafka or Spark. */
 const evidence: Readonly<Record<string, readonly (readonly Evidence[])[]>> = {
   locks: [
@@ -83,6 +93,11 @@ const evidence: Readonly<Record<string, readonly (readonly Evidence[])[]>> = {
       onSpark("results", "models are fitted on the cluster"),
     ],
   ],
+  Delta: store("delta", "each mode writes the same versions"),
+  PostgreSQL: store("postgres", "appends, upserts and overwrites are whole"),
+  Hive: store("hive"),
+  Cassandra: store("cassandra"),
+  HBase: store("hbase"),
 };
 
 test("each cell of the table has a test", () => {
