@@ -99,7 +99,7 @@ export async function checkDeltaChanges(trial: ClusterTrial): Promise<void> {
     const table = deltaTable(`s3://lake/${name}`, { mergeSchema: true });
     await tutti
       .sparkSql(
-        "select int(id) as id, 'a' as s, named_struct('x y', 1, 'z', 2) as o, timestamp'2020-01-01' as at from range(6)",
+        "select int(id) as id, 'a' as s, named_struct('x-y', 1, 'z', 2) as o, timestamp'2020-01-01' as at from range(6)",
       )
       .write.to(table);
     const source = context.createDataFrame([1, 2, 3, 4, 9].map((id) => ({ id, s: "b", added: true })));

@@ -61,7 +61,7 @@ export async function checkJob(trial: ClusterTrial): Promise<void> {
       );
       hosts.killExecutors(1);
     };
-    const [tables] = await Promise.all([runJob(trial, spark), killDuringTasks().finally(() => gate.end())]);
+    const [tables] = await Promise.all([runJob(trial, spark), killDuringTasks().finally(() => void gate.end())]);
     assert.deepEqual(tables, await runJob(trial, tutti));
   });
 }

@@ -139,9 +139,11 @@ async function overwriteWithoutJar(query: SparkQuery, overwrite: Overwrite): Pro
     inputs.value.files.some((file) => `${unescape(file)}/`.includes(`/${path.posix.basename(directory)}/`));
   if (!mayReadTarget) {
     const id = await createCheckpoint(session, query.relation, transferOptionsOf(run));
-    return await publish(checkpointRelation(id), "the rows are only in its inputs, so run it again").finally(() =>
-      cleanUp(removeCheckpoint(session, id)),
-    );
+    try {
+      return await publish(checkpointRelation(id), "the rows are only in its inputs, so run it again");
+    } finally {
+      await cleanUp(removeCheckpoint(session, id));
+    }
   }
   const copy = {
     directory: `${stagingIn(path.posix.dirname(directory))}/rows`,

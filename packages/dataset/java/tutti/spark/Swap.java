@@ -68,10 +68,11 @@ final class Swap {
   private void plan(Path source, Path target, int depth) throws IOException {
     for (FileStatus status : files.listStatus(source)) {
       String name = status.getPath().getName();
-      if (depth == 0 && !name.equals(SUCCESS)) moves.put(status.getPath(), new Path(target, name));
+      // Some object stores list removed directories for a while, such as `_temporary`. So only files are moved.
+      if (depth <= 0 && status.isFile() && !name.equals(SUCCESS)) moves.put(status.getPath(), new Path(target, name));
       else if (status.isDirectory() && name.contains("=")) plan(status.getPath(), new Path(target, name), depth - 1);
     }
-    if (depth > 0 || !files.exists(target)) return;
+    if (depth != 0 || !files.exists(target)) return;
     for (FileStatus status : files.listStatus(target)) {
       Matcher staging = STAGING.matcher(status.getPath().getName());
       boolean isInUse = staging.matches()

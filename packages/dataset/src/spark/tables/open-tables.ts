@@ -1,6 +1,6 @@
 import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
-import { mapScans, type RowHints, type ScanPlan } from "../../duckdb/tables/scan-hints.ts";
+import { mapScans, type RowHints, type ScanPlan } from "../../frame/tables/scan-hints.ts";
 import type { QueryRun } from "../../frame/session/frame-engine.ts";
 import { openSource, sourceOfScan, type CheckedTable } from "../../frame/tables/source-scan.ts";
 import type { SparkScan } from "../../frame/tables/spark-table.ts";
