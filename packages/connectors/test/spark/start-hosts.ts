@@ -162,6 +162,8 @@ function driverSettings({ address, environment }: S3): Settings {
     "executor.extraJavaOptions": javaOptions.join(" "),
     "executor.extraClassPath": "/lake/*",
     "shuffle.io.maxRetries": 0,
+    // The hosts have one address, but not one disk.
+    "shuffle.readHostLocalDisk": false,
     "sql.shuffle.partitions": 2,
     "sql.warehouse.dir": "s3a://lake/warehouse",
     "sql.extensions": "io.delta.sql.DeltaSparkSessionExtension",
