@@ -327,6 +327,8 @@ test("every function with options reports an unknown option once", async () => {
     "sourceContract",
     "TableSource.open",
     "KafkaSink.write",
+    "SparkTable.open",
+    "SparkWriter.sqlOf",
     "ZnodeSink.write",
   ];
   expect(await uncheckedOptions("dataset", calls, [...ofOtherPackages, ...withoutOptions])).toEqual([]);
