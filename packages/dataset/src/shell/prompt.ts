@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { warnOnce } from "@tutti/stdx";
 import { StatementBuffer } from "../frame/sql/session/statement-buffer.ts";
-import { canceledText, runStatements, type Shell } from "./run-statements.ts";
+import { runStatements, type Shell } from "./run-statements.ts";
 
 const historySize = 1000;
 const prompts = { first: "sql> ", more: "  -> " };
@@ -43,7 +43,7 @@ export async function runPrompt(shell: Shell): Promise<void> {
         await runStatements(shell, sql.trimStart(), { signal: running.signal });
     } catch (thrown) {
       errors.write(
-        `${running.signal.aborted ? canceledText(thrown) : (thrown as Error).message.replace(/\nin the statement .*$/, "")}\n`,
+        `${running.signal.aborted ? "canceled" : (thrown as Error).message.replace(/\nin the statement .*$/, "")}\n`,
       );
     }
     running = undefined;

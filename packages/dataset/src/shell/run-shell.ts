@@ -8,7 +8,7 @@ import type { FrameSource } from "../frame/session/frame-source.ts";
 import { warehouseKey } from "../frame/sql/session/settings.ts";
 import { partsOfName, sparkNameText } from "../plan/parse/parse-name.ts";
 import { runPrompt } from "./prompt.ts";
-import { canceledText, runStatements, type Shell } from "./run-statements.ts";
+import { runStatements, type Shell } from "./run-statements.ts";
 import { help, parseShellOptions, type ShellOptions, UsageError } from "./shell-options.ts";
 import type { Terminal } from "./terminal.ts";
 
@@ -86,7 +86,7 @@ async function runScripts(shell: Shell, scripts: readonly Script[]): Promise<num
   } catch (thrown) {
     terminal.errors.write(
       signal.aborted
-        ? `${canceledText(thrown)}\n`
+        ? "canceled\n"
         : `${current.file === undefined ? "" : `${current.file}: `}${(thrown as Error).message}\n`,
     );
     return signal.aborted ? canceled : exitCodes.failed;

@@ -14,6 +14,8 @@ export interface Shell {
   readonly terminal: Terminal;
 }
 
+const writingWords = /\b(insert|merge|update|delete|create|replace|drop|alter|truncate|load|restore|vacuum|call)\b/i;
+
 /** Runs statements as they arrive, prints their results, and stops at the first error. */
 export async function runStatements(
   shell: Shell,
@@ -21,6 +23,7 @@ export async function runStatements(
   { signal }: { readonly signal: AbortSignal },
 ): Promise<void> {
   let progress: StatementProgress | undefined;
+  let lastSql = "";
   const onProgress: StatementProgress["set"] = (now) => progress?.set(now);
   const hide = (): void => progress?.hide();
   // No statement runs while the shell waits for input.
@@ -34,12 +37,20 @@ export async function runStatements(
     signal,
     onProgress,
     onStatement(statement) {
+      lastSql = statement.sql;
       hide();
       progress = shell.options.isSilent ? undefined : showProgress(shell.terminal.errors, statement);
     },
     onResult: (frame, { sql }) => showResult(shell, frame, { sql, query: { signal, onProgress }, onOutput: hide }),
   };
-  await shell.source.runSqlScript(parts(), options).finally(hide);
+  try {
+    await shell.source.runSqlScript(parts(), options).finally(hide);
+  } catch (thrown) {
+    // The flag alone says too little, because a script also has it after any printed result.
+    if (signal.aborted && hasFlag(thrown, "maybeApplied") && writingWords.test(lastSql))
+      shell.terminal.errors.write("the write may have been applied\n");
+    throw thrown;
+  }
 }
 
 async function showResult(
@@ -62,9 +73,4 @@ async function showResult(
     const rows = options.rowsMax === Infinity ? frame : frame.limit(options.rowsMax);
     await rows.write[format](path, { singleFile: true, ...query, ...(/\.tsv\b/i.test(path) && { separator: "\t" }) });
   }
-}
-
-/** Returns the line for a statement that Ctrl-C has ended. */
-export function canceledText(thrown: unknown): string {
-  return hasFlag(thrown, "maybeApplied") ? "canceled; the write may have been applied" : "canceled";
 }
