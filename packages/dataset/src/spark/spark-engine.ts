@@ -1,3 +1,5 @@
+import { DatasetError } from "../base/dataset-error.ts";
+import { filesOf } from "./javascript/cluster-files.ts";
 import { isRejectedByAnalysis } from "./spark-error.ts";
 import { retryLostOutputs } from "../base/retry-lost-outputs.ts";
 import { transferOptionsOf, type FrameEngine, type QueryRun, type TableTarget } from "../frame/session/frame-engine.ts";
@@ -103,9 +105,14 @@ export function createSparkEngine(host: SparkHost, queries: SparkQueries): Frame
       fileWriterOptions(format, options);
       const { jar } = host.executor;
       // Only the jar can look at the cluster's files.
-      const found = (await jar.isAllowed(signal)) ? await filesOf(jar.fileRequest, "", signal).look(directory) : undefined;
+      const found = (await jar.isAllowed(signal))
+        ? await filesOf(jar.fileRequest, "", signal).look(directory)
+        : undefined;
       if (found === undefined || mode !== "errorIfExists") return found === undefined || mode !== "ignore";
-      throw new DatasetError("output-exists", `${directory} already exists; choose another path, or the mode "overwrite" or "append"`);
+      throw new DatasetError(
+        "output-exists",
+        `${directory} already exists; choose another path, or the mode "overwrite" or "append"`,
+      );
     },
     async saveTable(plan, target, options) {
       const format = target.format ?? (await existingFormat(host, target, options));
