@@ -21,8 +21,12 @@ export async function readHead(path: string, bytesMax: number, open?: OpenFile):
 export async function readSmall(path: string, size: number): Promise<FileHead | undefined> {
   if (compressionOf(path) !== undefined) return undefined;
   const file = await openReader(path);
-  const bytes = await file.read(0, size + 1).finally(() => file.close());
-  return bytes.length > size ? undefined : { bytes, isWhole: true };
+  try {
+    const bytes = await file.read(0, size + 1);
+    return bytes.length > size ? undefined : { bytes, isWhole: true };
+  } finally {
+    await file.close();
+  }
 }
 
 async function firstBytes(content: AsyncIterable<Buffer>, bytesMax: number): Promise<FileHead> {

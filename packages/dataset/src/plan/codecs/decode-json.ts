@@ -1,4 +1,4 @@
-import { arrayOf, fieldsOf, isNested, isVariant, type DataType } from "../data-type.ts";
+import { arrayOf, fieldsOf, isNested, type DataType } from "../data-type.ts";
 import { fieldsIn, membersOf } from "../functions/json/repeated-json-keys.ts";
 import { sqlName, sqlText } from "../functions/sql-type.ts";
 import { withValues } from "../functions/with-values.ts";

@@ -282,7 +282,7 @@ test("mapAsync retries on the executors, and passes a failed row to its handler"
 
 test("a write finds that its output exists before mapAsync makes a call", () =>
   expectSame(async (context) => {
-    const output = path.join(mkdtempSync(path.join(process.env["SPARK_HOME"] ?? "", "files ü-")), "rows");
+    const output = path.join(newFolder(), "rows");
     await context.rangeFrame(1).write.parquet(output);
     const paid = context.rangeFrame(1).mapAsync(() => Promise.reject(new Error("called")), struct({ id: t.long }));
     await expect(paid.write.parquet(output)).rejects.toMatchObject({ code: "output-exists" });
