@@ -116,6 +116,12 @@ export async function checkPostgresWrites(trial: ClusterTrial): Promise<void> {
       return [results, psql(`TABLE of_${table} ORDER BY id`), psql(`SELECT relname ${stagingSql}`)];
     },
   );
+  await check("PostgreSQL: rows in memory are all written, although several tasks share them", async () => {
+    const table = newName();
+    const rows = Array.from({ length: 100 }, (_, id) => ({ id }));
+    await spark.createDataFrame(rows).write.to(tableOf(trial, { table }));
+    assert.deepEqual(psql(`SELECT count(*), count(DISTINCT id) FROM ${table}`), ["100|100"]);
+  });
   await check("PostgreSQL: tasks that commit twice count once, and only the owner reads their rows", async () => {
     const table = newName();
     psql("CREATE ROLE other; ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO other");

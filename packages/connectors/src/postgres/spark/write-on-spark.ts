@@ -37,7 +37,9 @@ export async function writeOnSpark(options: CheckedOptions, job: WriteJob, write
       format: "jdbc",
       mode: "append",
       schema: columns.map(({ field }) => field),
-      sql: (view) => `SELECT ${items.join(", ")}, spark_partition_id() AS tutti_partition FROM ${view}`,
+      // Without the lateral view, Spark's optimizer would tag all rows in memory as partition 0, and then split them among tasks.
+      sql: (view) =>
+        `SELECT ${items.join(", ")}, spark_partition_id() AS tutti_partition FROM ${view} LATERAL VIEW explode(array(0)) tutti_once AS ${view}_once`,
       options: {
         ...login,
         dbtable: staging,
