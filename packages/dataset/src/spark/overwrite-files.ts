@@ -89,7 +89,7 @@ export async function replaceFiles<T>(
     throw cutShort(
       directory,
       thrown,
-      `the new rows are in ${from}, except for the files that were already moved to ${directory}`,
+      `the new rows are in ${from}, except for the files that were already moved to ${directory}; if none was moved, old files may remain there`,
     );
   }
   await discard();
