@@ -4,7 +4,7 @@ import type { AddressInfo } from "node:net";
 import { inspect } from "node:util";
 import { Code, ConnectError } from "@connectrpc/connect";
 import { expect, onTestFinished, test, vi } from "vitest";
-import type { TableSource } from "../../src/index.ts";
+import type { TableSink, TableSource } from "../../src/index.ts";
 import { connectSpark, type SparkOptions } from "../../src/spark/index.ts";
 import { playServer, responsesOf, resultComplete, sparkError } from "./played-server.ts";
 
@@ -122,4 +122,17 @@ test("a table without a description for Spark is rejected, and a missing jar is 
     .catch((thrown: unknown) => thrown);
   expect(String(error)).toContain("org.shop:driver:1");
   expect(inspect(error, { depth: 9 })).not.toContain("s3cret");
+});
+
+test("a write to a table rejects a column name in which Spark would replace a variable", async () => {
+  const { spark } = await connected({});
+  const sink: TableSink = {
+    name: "shop",
+    begin: () => expect.unreachable(),
+    spark: {
+      write: ({ schema }, writer) => writer.save({ format: "jdbc", mode: "append", options: {}, schema }).then(() => 1),
+    },
+  };
+  const frame = spark.createDataFrame([{ price: 1, "price${unit}": 2 }]);
+  await expect(frame.write.to(sink)).rejects.toThrow("Spark would replace ${unit} in a name");
 });

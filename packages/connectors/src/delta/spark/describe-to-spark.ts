@@ -123,6 +123,8 @@ async function write(target: SparkWrite, options: DeltaOptions): Promise<number>
     upsertKey,
     uniqueKey,
   } = options;
+  // Spark replaces variables even within quotes.
+  if (replaceWhere?.includes("${") === true) throw notOnSpark("deltaTable: ${ in replaceWhere", "use a merge");
   const existing = await findTarget(root, writer, { ...options, mode });
   if (existing !== undefined && mode === "ignore") return 0;
   if (existing !== undefined && mode === "errorIfExists") throw tableExists(root);

@@ -5,6 +5,7 @@ import { sparkStringText } from "../../plan/parse/parse-name.ts";
 import { alias, parsed, quoted } from "../expression-message.ts";
 import { projected, type RelationInit } from "../relation.ts";
 import { sparkTypeSql } from "../spark-type.ts";
+import { checkedSql } from "./spark-cluster.ts";
 
 /** Converts rows with the names of `frame` to the columns of a table. */
 export function convertedRows(
@@ -18,7 +19,7 @@ export function convertedRows(
   const columns = table.map((field) => {
     const from = fieldNamed(frame, field.name);
     const column = `column ${JSON.stringify(field.name)} of ${name}`;
-    const sql = convertedSql(from ? quoted(from.name) : "NULL", {
+    const sql = convertedSql(from ? checkedSql(quoted(from.name)) : "NULL", {
       from: from?.type ?? { kind: "null" },
       to: field.type,
       column,

@@ -25,13 +25,22 @@ export function clusterOf(
       return await analyzeSchema(session, dataSourceRelation(source), signal);
     },
     sql: (statement, settings) =>
-      withSettings(session, { settings, signal }, () => rowsOfStatement(session, sqlRelation(statement), options)),
+      withSettings(session, { settings, signal }, () =>
+        rowsOfStatement(session, sqlRelation(checkedSql(statement)), options),
+      ),
     setting: (key) => settingOf(session, key, signal),
     list: async (directory) =>
       (await jar.isAllowed(signal))
         ? (await filesOf(jar.fileRequest, "", signal).list(directory)).map(({ name }) => name)
         : undefined,
   };
+}
+
+/** Rejects SQL in which Spark would replace a variable. It does so even in a quoted name, which has no escape for it. */
+export function checkedSql(sql: string): string {
+  const variable = /\$\{\S+?\}/.exec(sql)?.[0];
+  if (variable === undefined) return sql;
+  throw new DatasetError("invalid-argument", `Spark would replace ${variable} in a name; rename the column or alias`);
 }
 
 export async function rowsOfStatement(

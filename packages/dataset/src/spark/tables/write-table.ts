@@ -21,7 +21,7 @@ import type { SparkHost, SparkQueries } from "../spark-queries.ts";
 import { modes, withLayout } from "../write-operation.ts";
 import { convertedRows, convertedSql } from "./converted-rows.ts";
 import { expressionSql, rejectExpression } from "./expression-sql.ts";
-import { clusterOf, errorOfStores, hidePassword, rowsOfStatement } from "./spark-cluster.ts";
+import { clusterOf, errorOfStores, hidePassword, rowsOfStatement, checkedSql } from "./spark-cluster.ts";
 
 interface SinkWrite extends SparkHost, Pick<SinkTarget, "sink" | "job">, Pick<SaveTarget, "layout"> {
   readonly queries: SparkQueries;
@@ -57,7 +57,7 @@ function writerOf(write: SinkWrite): SparkWriter {
         table: schema,
         name: sink.name,
       });
-      const input = sql === undefined ? rows : sqlRelation(sql(view), { [view]: rows });
+      const input = sql === undefined ? rows : sqlRelation(checkedSql(sql(view)), { [view]: rows });
       return around(() => send(input));
     });
   return {
