@@ -91,8 +91,14 @@ test("every function that takes options reports an unknown one once", async () =
     shrinkScenario: (unknown) => shrinkScenario(scenario, { run: async () => "fails", runsMax: 1, ...unknown }),
     checkLinearizability: (unknown) => checkLinearizability(counterModel(), [], unknown),
   };
-  // These destructure a value: a ballot, a violation or the context of a command. They have no options.
+  // These destructure a value: a ballot, a violation, or the context of a command or a server. They have no options.
   expect(
-    await uncheckedOptions("consensus", calls, ["formatBallot", "drawHistory", "isConfirmed", "printRows"]),
+    await uncheckedOptions("consensus", calls, [
+      "surviveFullDisk",
+      "formatBallot",
+      "drawHistory",
+      "isConfirmed",
+      "printRows",
+    ]),
   ).toEqual([]);
 });
