@@ -363,7 +363,7 @@ class FrameHandle extends FrameActions implements Methods {
     const { lineage } = checkRdd("mapBatches", followsLayout ? this.rdd : this.rows("rows"));
     const made = frameOfRdd(
       this.session,
-      host.createRdd({ kind: "mapBatches", input: lineage, fn, batchSize }),
+      host.createRdd({ kind: "mapBatches", input: lineage, fn, batchSize, schema: struct?.schema }),
       struct,
     );
     const compute = (input: PlanNode): PlanNode => new FrameHandle(this.session, input).#withBatches(step, struct).plan;
@@ -373,12 +373,12 @@ class FrameHandle extends FrameActions implements Methods {
 
   mapAsync(fn: AnyFunction, struct: Struct<unknown>, options?: MapAsyncOptions): FrameHandle {
     checkFunction("mapAsync", fn, { mayBeAsync: true });
-    return this.#withAsyncStep(rowStep(fn as () => unknown, options), struct);
+    return this.#withAsyncStep(rowStep(fn as () => unknown, struct?.schema, options), struct);
   }
 
   mapBatchesAsync(fn: AnyFunction, struct: Struct<unknown>, options?: MapBatchesAsyncOptions): FrameHandle {
     checkFunction("mapBatchesAsync", fn, { mayBeAsync: true });
-    return this.#withAsyncStep(batchStep(fn as () => unknown, options), struct);
+    return this.#withAsyncStep(batchStep(fn as () => unknown, struct?.schema, options), struct);
   }
 
   #withAsyncStep(step: AsyncStep, struct: Struct<unknown>, streamSignal?: AbortSignal): FrameHandle {

@@ -1,6 +1,7 @@
 import type { AnyFunction } from "@tutti/runtime";
 import { DatasetError } from "../base/dataset-error.ts";
 import { shorten } from "../base/shorten.ts";
+import type { Copier } from "../plan/value-copier.ts";
 import { elementError } from "./element-error.ts";
 import { isComposite } from "./key.ts";
 import type { Combine, KeyedTable } from "./shuffle/keyed-table.ts";
@@ -12,7 +13,7 @@ type Call = (...args: unknown[]) => unknown;
 
 /** Receives the output of a loop. Belongs to one task. */
 export type LoopSink =
-  | { readonly kind: "push"; rows: unknown[] }
+  | { readonly kind: "push"; rows: unknown[]; readonly copy?: Copier | undefined }
   | { readonly kind: "count"; rowCount: number }
   | { readonly kind: "reduce"; readonly fn: AnyFunction; hasValue: boolean; value: unknown }
   | { readonly kind: "combine"; readonly combine: Combine; readonly table: KeyedTable };
@@ -124,7 +125,11 @@ interface SinkCode {
 function sinkCode(kind: LoopSink["kind"], value: string): SinkCode {
   switch (kind) {
     case "push":
-      return { before: "const rows = sink.rows;", each: `rows.push(${value});`, after: "" };
+      return {
+        before: "const rows = sink.rows, copy = sink.copy;",
+        each: `rows.push(copy === undefined ? ${value} : copy(${value}));`,
+        after: "",
+      };
     case "count":
       return { before: "let count = 0;", each: "count += 1;", after: "sink.rowCount += count;" };
     case "reduce":
@@ -186,7 +191,7 @@ export function chainLoop({ steps, closures, sink }: LoopParts): Loop {
 function sinkCall(sink: LoopSink): Call {
   switch (sink.kind) {
     case "push":
-      return (value) => sink.rows.push(value);
+      return (value) => sink.rows.push(sink.copy === undefined ? value : sink.copy(value));
     case "count":
       return () => (sink.rowCount += 1);
     case "reduce":
@@ -203,11 +208,12 @@ function sinkCall(sink: LoopSink): Call {
 }
 
 /** Returns the result of a flatMap function as a list. A string is a list of characters, as in Spark. */
-export function listOf(made: unknown, method: string = "flatMap"): readonly unknown[] {
-  if (Array.isArray(made)) return made;
+export function listOf(made: unknown, method: string = "flatMap", copy?: Copier): readonly unknown[] {
+  if (Array.isArray(made)) return copy === undefined ? made : made.map(copy);
   const isIterable =
     (typeof made === "object" || typeof made === "string") && made !== null && Symbol.iterator in Object(made);
-  if (isIterable) return [...(made as Iterable<unknown>)];
+  if (isIterable)
+    return copy === undefined ? [...(made as Iterable<unknown>)] : Array.from(made as Iterable<unknown>, copy);
   throw new DatasetError(
     "invalid-argument",
     `${method}: the function must return an array or another iterable, got ${shorten(made)}`,

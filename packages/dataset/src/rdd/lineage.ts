@@ -2,6 +2,7 @@ import type { AnyFunction, KeepPlace } from "@tutti/runtime";
 import { hideSecrets } from "../base/hide-secrets.ts";
 import type { QueryScope } from "../base/query-scope.ts";
 import type { TableReads } from "../base/table-reads.ts";
+import type { Schema } from "../plan/data-type.ts";
 import type { FrameForm, FrameSplit } from "./frame-split.ts";
 import type { NumberRange } from "./number-range.ts";
 
@@ -36,6 +37,7 @@ export type SourceNode =
 export type NarrowNode =
   | {
       readonly kind: "mapBatches";
+      readonly schema: Schema;
       readonly input: Lineage;
       readonly fn: AnyFunction;
       readonly batchSize: number | undefined;

@@ -5,6 +5,7 @@ import { openFrameOutput } from "../embedded-engine.ts";
 import { openPartFile, type PartFile } from "../files/output-directory.ts";
 import { encodeBlock } from "../formats/object/object-blocks.ts";
 import { encodeLines } from "../formats/text/text-lines.ts";
+import { rowCopier, type Copier } from "../plan/value-copier.ts";
 import { executorOutput } from "./frame-sink.ts";
 import type { LoopSink } from "./fuse.ts";
 import { createKeyedTable, cutByKey, sliceByKey, type Combine } from "./shuffle/keyed-table.ts";
@@ -13,7 +14,7 @@ import type { Sink } from "./program.ts";
 import { chooseBounds, createKeySampler, sliceByBounds } from "./shuffle/range-partition.ts";
 import { tableMeter } from "./row-bytes.ts";
 import { createShuffleBuffer, createSliceBuffer } from "./shuffle/slice-buffer.ts";
-import { closureAt, rowsAt } from "./stage-access.ts";
+import { branchOfTask, closureAt, rowsAt } from "./stage-access.ts";
 
 /** The sink of a running task. */
 export interface OpenOutput {
@@ -50,7 +51,8 @@ export async function openOutput(sink: Sink, context: TaskContext, signal: Abort
         sink.isForExecutor === true
           ? executorOutput.find()(sink, context)
           : await openFrameOutput(sink, context, signal);
-      return { ...draining(append), ...output };
+      const mayReuse = branchOfTask(context).steps.some(({ kind }) => kind === "map" || kind === "flatMap");
+      return { ...draining(append, mayReuse ? rowCopier(sink.schema) : undefined), ...output };
     }
     case "combine":
       return combineOutput(sink, context);
@@ -207,8 +209,9 @@ function rangeOutput(sink: Extract<Sink, { kind: "range" }>, context: TaskContex
 /** Connects a loop that pushes rows with a function that takes them after each batch. */
 function draining(
   take: (rows: unknown[]) => void | Promise<void>,
+  copy?: Copier,
 ): Required<Pick<OpenOutput, "loopSink" | "afterBatch">> {
-  const loopSink: PushSink = { kind: "push", rows: [] };
+  const loopSink: PushSink = { kind: "push", rows: [], copy };
   return {
     loopSink,
     afterBatch() {

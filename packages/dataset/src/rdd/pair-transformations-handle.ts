@@ -123,7 +123,7 @@ export class PairTransformationsHandle extends TransformationsHandle {
   }
 
   sortByKey(options: SortOptions = {}): this {
-    return this.sortBy((pair: unknown) => asPair(pair)[0], checkSortOptions("sortByKey", options));
+    return this.sortByPureKey((pair: unknown) => asPair(pair)[0], checkSortOptions("sortByKey", options));
   }
 
   partitionBy(partitionCount: number, options: PartitionerOptions = {}): this {

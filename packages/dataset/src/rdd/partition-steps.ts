@@ -4,6 +4,7 @@ import { createInterface } from "node:readline";
 import type { TaskContext, AnyFunction } from "@tutti/runtime";
 import { createPrng, mixSeed, type Prng } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
+import { rowCopier } from "../plan/value-copier.ts";
 import { listOf } from "./fuse.ts";
 import type { Branch, PartitionStep } from "./program.ts";
 import { closureAt, rowsAt } from "./stage-access.ts";
@@ -31,7 +32,7 @@ export function openPartitionStep(step: PartitionStep, branch: Branch, context: 
       return wholePartition(closureAt(context, step.fn) as WholeFunction, indexFrom(step.indexBase));
     case "batches":
       return batching(closureAt(context, step.fn), {
-        batchSize: step.batchSize,
+        ...step,
         checkpoint: () => context.checkpoint(),
       });
     case "operate":
@@ -84,14 +85,21 @@ function wholePartition(fn: WholeFunction, index: number): PartitionOperator {
 /** Calls a function for one batch at a time. A job that has ended stops it between two calls. */
 export function batching(
   fn: AnyFunction,
-  { batchSize, checkpoint }: { readonly batchSize: number | undefined } & Pick<TaskContext, "checkpoint">,
+  {
+    batchSize,
+    schema,
+    checkpoint,
+  }: Omit<Extract<PartitionStep, { kind: "batches" }>, "kind" | "fn"> & Pick<TaskContext, "checkpoint">,
 ): AwaitedOperator {
+  const copy = rowCopier(schema);
   let held: unknown[] = [];
   const call = async (rows: readonly unknown[]): Promise<readonly unknown[]> => {
     if (rows.length === 0) return nothing;
-    const made = await fn(rows as never);
+    const result = fn(rows as never);
+    // During an await, another task of this thread could call the function.
+    const made = listOf(Symbol.iterator in Object(result) ? result : await result, "mapBatches", copy);
     await checkpoint();
-    return listOf(made, "mapBatches");
+    return made;
   };
   return {
     async push(rows) {

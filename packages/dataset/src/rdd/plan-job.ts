@@ -353,7 +353,12 @@ class Planner {
         return (indexBase) => ({ kind: "partition", fn, indexBase });
       }
       case "mapBatches": {
-        const step: Step = { kind: "batches", fn: stage.closure(node.fn), batchSize: node.batchSize };
+        const step: Step = {
+          kind: "batches",
+          fn: stage.closure(node.fn),
+          batchSize: node.batchSize,
+          schema: node.schema,
+        };
         return () => step;
       }
       case "operate": {
@@ -470,7 +475,6 @@ class Planner {
         isAscending: node.isAscending,
         bounds: closing.input({ kind: "all", from: bounds.from }),
         sliceCount: sliceCount ?? 1,
-        // The key function may have added properties.
         hasPlainTuples: false,
       }));
     });

@@ -1,3 +1,4 @@
+import type { Schema } from "../plan/data-type.ts";
 import type { FrameSink } from "./frame-sink.ts";
 import type { FrameForm } from "./frame-split.ts";
 
@@ -67,7 +68,7 @@ export type PartitionStep =
   /** Calls a function for each partition. It returns a {@link PartitionOperator}. */
   | { readonly kind: "operate"; readonly fn: number }
   /** Awaits a function for each batch. Without a size, batches stay as they come. */
-  | { readonly kind: "batches"; readonly fn: number; readonly batchSize: number | undefined }
+  | { readonly kind: "batches"; readonly schema: Schema; readonly fn: number; readonly batchSize: number | undefined }
   /** A random sample. The same seed gives the same sample. */
   | {
       readonly kind: "sample";

@@ -1,3 +1,4 @@
+import { onlyReads } from "@tutti/runtime";
 import { checkFraction, checkFunction, checkPartitionCount, checkSeed } from "../base/check-argument.ts";
 import { checkRdd } from "./rdd-handle.ts";
 import { DatasetError } from "../base/dataset-error.ts";
@@ -118,8 +119,16 @@ export class TransformationsHandle extends RddHandle {
   }
 
   sortBy(key: Call, options?: SortOptions): this {
-    const { ascending = true, partitionCount } = checkSortOptions("sortBy", options);
+    const checked = checkSortOptions("sortBy", options);
     checkFunction("sortBy", key);
+    if (onlyReads(key)) return this.sortByPureKey(key, checked);
+    return this.map((element: unknown) => [key(element), element])
+      .sortByPureKey((pair: unknown) => (pair as unknown[])[0], checked)
+      .map((pair: unknown) => (pair as unknown[])[1]);
+  }
+
+  /** Calls `key` for each element both before and after the shuffle. */
+  protected sortByPureKey(key: Call, { ascending = true, partitionCount }: SortOptions): this {
     checkPartitionCount("sortBy", partitionCount);
     return this.derive({ kind: "sortBy", input: this.lineage, key, isAscending: ascending, partitionCount });
   }

@@ -2,6 +2,7 @@ import { DatasetError } from "../../base/dataset-error.ts";
 import { shorten } from "../../base/shorten.ts";
 import type { ColumnBatch } from "../../plan/column-batch.ts";
 import { typeText } from "../../plan/data-type.ts";
+import { valueCopier } from "../../plan/value-copier.ts";
 import { fitsType } from "../rows/rows-in-memory.ts";
 import type { JsFunction } from "../session/js-functions.ts";
 import { withPlainArrays } from "../rows/typed-arrays.ts";
@@ -12,6 +13,7 @@ export function callJsFunction({ fn, signature }: JsFunction, batch: ColumnBatch
   const { columns, rowCount } = batch;
   const { name, params, result } = signature;
   const fits = fitsType(result);
+  const copy = valueCopier(result);
   const values = new Array<unknown>(rowCount).fill(null);
   const args = new Array<unknown>(params.length).fill(null);
   rows: for (let row = 0; row < rowCount; row += 1) {
@@ -34,7 +36,7 @@ export function callJsFunction({ fn, signature }: JsFunction, batch: ColumnBatch
         "type-mismatch",
         `the function ${name} must return a value of type ${typeText(result)}, got ${shorten(value)}`,
       );
-    values[row] = value;
+    values[row] = typeof value === "object" ? copy(value) : value;
   }
   return values;
 }

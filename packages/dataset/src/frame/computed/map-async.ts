@@ -4,6 +4,7 @@ import { checkCount, checkFraction, checkFunction } from "../../base/check-argum
 import { DatasetError } from "../../base/dataset-error.ts";
 import { optionChecker, type OptionChecker } from "../../base/option-checker.ts";
 import { shorten } from "../../base/shorten.ts";
+import type { Schema } from "../../plan/data-type.ts";
 
 /** Options of `mapAsync`. `Input` and `Output` are the argument and the result of its function. */
 export interface MapAsyncOptions<Input = unknown, Output = never> {
@@ -18,8 +19,8 @@ export interface MapAsyncOptions<Input = unknown, Output = never> {
   /** After this time an attempt fails with a `TimeoutError`, and its signal aborts. Default: no limit. */
   readonly timeoutMs?: number;
   /**
-   * Maximum rate of attempts, which start evenly spaced. It counts for this step in this process, over all batches of a stream. On Spark,
-   * the tasks divide it among themselves. Other steps and processes have limits of their own. Default: no limit.
+   * Maximum rate of attempts, which start evenly spaced. In one process, steps with the same rate and the same source text of their function
+   * share it, such as the rounds of a loop. On Spark, the tasks divide it among themselves. Default: no limit.
    */
   readonly callsPerSecondMax?: number;
   /**
@@ -66,7 +67,11 @@ export interface AsyncStep extends MapAsyncOptions<Rows, unknown> {
   readonly method: string;
   readonly concurrency: number;
   readonly batchSize: number;
-  readonly call: (rows: Rows, call: AsyncCall) => Promise<unknown>;
+  readonly schema: Schema;
+  /** Identifies the function for the rate limit, because a loop creates a new function object in each round. */
+  readonly sourceText: string;
+  /** Passes the result through `keep` at once, before another call can overwrite it. */
+  readonly call: (rows: Rows, call: AsyncCall, keep: (output: unknown) => unknown) => Promise<unknown>;
 }
 
 /** The function of `mapBatches` with its checked options. */
@@ -101,18 +106,24 @@ const checkTaskOptions: OptionChecker<MapBatchesOptions> = optionChecker<MapBatc
 
 type AsyncFunction = (input: unknown, call: AsyncCall) => unknown;
 
-export function rowStep(fn: AsyncFunction, options: MapAsyncOptions | undefined): AsyncStep {
+export function rowStep(fn: AsyncFunction, schema: Schema, options: MapAsyncOptions | undefined): AsyncStep {
   const { onError, ...step } = checked("mapAsync", { ...checkRowOptions("mapAsync", options), batchSize: 1 });
   const recover = async (error: unknown, [row]: Rows): Promise<unknown> => {
     const made: unknown = await onError?.(error, row);
-    return typeof made === "object" && made !== null ? [made] : [];
+    return made === undefined || made === null ? [] : [made];
   };
-  return { ...step, call: async ([row], call) => [await fn(row, call)], ...(onError && { onError: recover }) };
+  return {
+    ...step,
+    schema,
+    sourceText: String(fn),
+    call: async ([row], call, keep) => keep([await fn(row, call)]),
+    ...(onError && { onError: recover }),
+  };
 }
 
-export function batchStep(fn: AsyncFunction, options: MapBatchesAsyncOptions | undefined): AsyncStep {
+export function batchStep(fn: AsyncFunction, schema: Schema, options: MapBatchesAsyncOptions | undefined): AsyncStep {
   const step = checked("mapBatchesAsync", checkBatchOptions("mapBatchesAsync", options));
-  return { ...step, call: async (rows, call) => await fn(rows, call) };
+  return { ...step, schema, sourceText: String(fn), call: async (rows, call, keep) => keep(await fn(rows, call)) };
 }
 
 export function taskStep(fn: AnyFunction, options: MapBatchesOptions | undefined): BatchesStep {

@@ -1,9 +1,7 @@
 import { throwIfAborted } from "../../base/aborted.ts";
 import { callUser } from "../../base/context-warnings.ts";
 import { createPacer } from "../../base/create-pacer.ts";
-import { DatasetError } from "../../base/dataset-error.ts";
 import type { QueryScope } from "../../base/query-scope.ts";
-import { shorten } from "../../base/shorten.ts";
 import type { Row } from "../columns/column-types.ts";
 import type { AsyncStep } from "./map-async.ts";
 import { createStepCaller } from "./step-caller.ts";
@@ -47,7 +45,7 @@ class OrderedCalls {
   /** Aborts when a call fails, or when the query ends before all calls have. */
   readonly signal: AbortSignal;
   runningCount: number = 0;
-  readonly #step: AsyncStep;
+  readonly #call: (rows: readonly Row[]) => Promise<readonly Row[]>;
   readonly #outer: AbortSignal;
   readonly #controller: AbortController;
   readonly #pending: { rows?: readonly Row[] }[] = [];
@@ -58,7 +56,7 @@ class OrderedCalls {
     this.#outer = outer;
     this.#controller = new AbortController();
     this.signal = this.#controller.signal;
-    this.#step = { ...step, call: createStepCaller(step, this.signal) };
+    this.#call = createStepCaller(step, this.signal);
     outer.addEventListener("abort", this.#followOuter);
   }
 
@@ -71,7 +69,7 @@ class OrderedCalls {
     const result: { rows?: readonly Row[] } = {};
     this.#pending.push(result);
     this.runningCount += 1;
-    callStep(input, this.#step, this.signal).then(
+    callUser(() => this.#call(input)).then(
       (rows) => {
         result.rows = rows;
         this.runningCount -= 1;
@@ -106,30 +104,4 @@ class OrderedCalls {
   }
 
   readonly #followOuter = (): void => this.#abort(this.#outer.reason);
-}
-
-async function callStep(
-  input: readonly Row[],
-  { method, call, batchSize }: AsyncStep,
-  signal: AbortSignal,
-): Promise<readonly Row[]> {
-  const output = await callUser(() => call(input, { signal })).catch((cause: unknown) => {
-    const what = batchSize === 1 ? shorten(input[0]) : `${input.length} rows`;
-    throw new DatasetError("task-failed", `the function of ${method} failed for ${what}: ${String(cause)}`, { cause });
-  });
-  return rowsIn(output, method);
-}
-
-function rowsIn(output: unknown, method: string): readonly Row[] {
-  const isList = typeof output === "object" && output !== null && Symbol.iterator in output;
-  const rows = isList ? [...(output as Iterable<unknown>)] : undefined;
-  const wrong = rows?.findIndex(
-    (row) => typeof row !== "object" || row === null || Array.isArray(row) || row instanceof Promise,
-  );
-  if (rows !== undefined && wrong === -1) return rows as readonly Row[];
-  const wanted = method === "mapAsync" ? "an object; to drop or add rows, use mapBatchesAsync" : "an array of objects";
-  throw new DatasetError(
-    "type-mismatch",
-    `the function of ${method} returned ${shorten(rows === undefined ? output : rows[wrong ?? 0])}, but must resolve to ${wanted}`,
-  );
 }

@@ -1,7 +1,7 @@
 import { readdirSync } from "node:fs";
 import { perThread } from "@tutti/runtime";
 import { expect, test } from "vitest";
-import { struct, t, type AsyncProgress, type DataFrame } from "../../../src/index.ts";
+import { struct, t, udf, type AsyncProgress, type DataFrame } from "../../../src/index.ts";
 import { openWithFolder } from "../../open-with-folder.ts";
 
 const { tutti, directory } = await openWithFolder({ failOnWarnings: ["TUTTI_PERFORMANCE", "TUTTI_DROPPED_DATA"] });
@@ -151,4 +151,62 @@ test("toDF reports a misspelled key", async () => {
       .toDF(struct({ label: t.string.nullable() }))
       .count(),
   ).rejects.toThrow('"lable"');
+});
+
+test.each([
+  ["in process", tutti],
+  ["on a thread", threaded],
+])("a function may reuse its buffer %s", async (_, context) => {
+  const Vector = struct({ v: t.array(t.float) });
+  const buffer = new Float32Array(1);
+  const embed = ({ id }: { id: bigint }) => ({ v: buffer.fill(Number(id)) });
+  const input = context.rangeFrame(3);
+  for (const frame of [
+    input.mapBatches((rows) => rows.map(embed), Vector, { batchSize: 1 }),
+    input.mapBatches(async (rows) => rows.map(embed), Vector, { batchSize: 1 }),
+    input.mapAsync(async (row) => embed(row), Vector),
+    input.mapBatchesAsync(async (rows) => rows.map(embed), Vector, { batchSize: 1 }),
+    input.rdd.map(embed).toDF(Vector),
+  ])
+    expect(await frame.collect()).toEqual([{ v: [0] }, { v: [1] }, { v: [2] }]);
+});
+
+test("a UDF may reuse its array", async () => {
+  const list = [0];
+  const wrap = udf([t.int], t.array(t.int), (id) => list.fill(id));
+  expect(
+    await ids(2)
+      .select((c) => wrap(c.id).as("v"))
+      .collect(),
+  ).toEqual([{ v: [0] }, { v: [1] }]);
+});
+
+test("the rate limit holds across the rounds of a loop", async () => {
+  const startedAtMs = performance.now();
+  for (let round = 0; round < 3; round += 1)
+    await ids(1)
+      .mapAsync(async (row) => row, Id, { callsPerSecondMax: 4 })
+      .count();
+  expect(performance.now() - startedAtMs).toBeGreaterThanOrEqual(500);
+});
+
+test("a handler fails the query if it returns something else than rows", async () => {
+  const options = { onError: () => "fallback" as never };
+  for (const frame of [ids(1).mapAsync(fail, Id, options), ids(1).mapBatchesAsync(fail, Id, options)])
+    await expect(frame.count()).rejects.toThrow(/onError of map\w+ returned .fallback/);
+});
+
+test("a handler that throws is reported with the error of the call", async () => {
+  const frame = ids(1).mapAsync(fail, Id, { onError: () => Promise.reject(new Error("broken")) });
+  await expect(frame.count()).rejects.toThrow(/onError of mapAsync failed .*broken; it was handling Error: called/);
+});
+
+test("the key function of sortBy changes each row once", async () => {
+  for (const context of [tutti, threaded])
+    expect(
+      await context
+        .parallelize([{ n: 2 }, { n: 1 }])
+        .sortBy((row) => (row.n += 1))
+        .collect(),
+    ).toEqual([{ n: 2 }, { n: 3 }]);
 });

@@ -78,7 +78,7 @@ export function mapRows(context: TaskContext): Promise<TaskOutput> {
   return withAccumulators(async () => {
     const output = openColumnOutput(sink, context);
     if (step === undefined) {
-      const batches = batching(fn, { batchSize, checkpoint: () => context.checkpoint() });
+      const batches = batching(fn, { batchSize, schema: sink.schema, checkpoint: () => context.checkpoint() });
       for await (const rows of input()) await output.append(await batches.push(rows));
       await output.append(await batches.end());
     } else
