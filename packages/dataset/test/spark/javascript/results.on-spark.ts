@@ -284,7 +284,9 @@ test("a write finds that its output exists before mapAsync makes a call", () =>
   expectSame(async (context) => {
     const output = path.join(newFolder(), "rows");
     await context.rangeFrame(1).write.parquet(output);
-    const paid = context.rangeFrame(1).mapAsync(() => Promise.reject(new Error("called")), struct({ id: t.long }));
+    const paid = context
+      .rangeFrame(1)
+      .mapAsync((): Promise<{ id: bigint }> => Promise.reject(new Error("called")), struct({ id: t.long }));
     await expect(paid.write.parquet(output)).rejects.toMatchObject({ code: "output-exists" });
     return (await paid.write.mode("ignore").parquet(output)).rowCount;
   }));
