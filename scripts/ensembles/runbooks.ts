@@ -145,7 +145,7 @@ async function restore(scene: Scene): Promise<void> {
     await session.close();
     return stat.czxid;
   };
-  assert.match(await run(1, "tutti-coord backup"), /\d+ nodes and \d+ sessions up to zxid 0x/);
+  assert.match(await run(1, "tutti-coord backup"), /\d+ nodes and \d+ sessions? up to zxid 0x/);
   assert.match(await run(1, "tutti-coord inspect"), /nodes +\d+/);
   const before = await drawToken();
   await servers.stop(ids);

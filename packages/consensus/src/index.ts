@@ -103,6 +103,7 @@ export { type EnsembleTarget } from "./operator/ensemble-client.ts";
 export { runEnsembleCommand } from "./operator/run-ensemble-command.ts";
 export { type AddressFormat, createServerRoster, type ServerRoster } from "./operator/server-roster.ts";
 export { voteMetrics } from "./operator/ensemble-votes.ts";
-export { surviveFullDisk } from "./operator/survive-full-disk.ts";
+export { warnOfOtherOwner } from "./operator/directory-owner.ts";
+export { startWithSpace, surviveFullDisk } from "./operator/survive-full-disk.ts";
 export { startWhenResolved } from "./operator/start-when-resolved.ts";
 export type { Logger } from "./ports/logger.ts";

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
-import { copyFile, mkdir, readdir, stat } from "node:fs/promises";
+import { copyFile, mkdir, readdir, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { formatAddress } from "@tutti/stdx";
+import { formatAddress, isOutOfSpace } from "@tutti/stdx";
 import { syncDirectory } from "@tutti/stdx/files";
 import { formatMembers } from "../core/configuration.ts";
 import { majority } from "../core/quorum.ts";
@@ -12,6 +12,7 @@ import { recoverQuorum } from "../driver/recover-quorum.ts";
 import { parseSegmentName } from "../log/recover.ts";
 import { createFileDisk } from "../node/file-disk.ts";
 import { type CommandContext, isConfirmed } from "./command-context.ts";
+import { findOtherOwner } from "./directory-owner.ts";
 import { type Contact, type EnsembleClient, hasReport } from "./ensemble-client.ts";
 import { inspectStorage, type StorageFacts } from "./inspect-storage.ts";
 
@@ -99,11 +100,10 @@ async function keepCopy(folder: string, copy: string): Promise<void> {
 
 /** Rejects root in the log of another user, whose server could not open the new files. */
 async function checkOwner(folder: string): Promise<void> {
-  if (process.geteuid?.() !== 0) return;
   const newest = (await readdir(folder)).toSorted().findLast((name) => parseSegmentName(name) !== undefined);
   if (newest === undefined) return;
-  const { uid } = await stat(join(folder, newest));
-  if (uid !== 0)
+  const uid = await findOtherOwner(join(folder, newest));
+  if (uid !== undefined)
     throw new Error(
       `recover must run as user ${uid}, who owns the log in ${folder}, not as root; use sudo -u '#${uid}'`,
     );
@@ -139,10 +139,20 @@ async function planRecovery(
 }
 
 export async function recoverDirectory(context: CommandContext): Promise<boolean> {
-  const { program, connect, print } = context;
-  const client = await connect();
+  const client = await context.connect();
   const { directory } = client.target;
   if (directory === undefined) throw new TypeError("recover requires the directory of the surviving server");
+  return recoverSurvivor(context, client, directory).catch((cause: unknown) => {
+    if (!isOutOfSpace(cause)) throw cause;
+    throw new Error(
+      `the disk of ${directory} is full; free space for a copy of its log and snapshots, or enlarge the disk, and run recover again`,
+      { cause },
+    );
+  });
+}
+
+async function recoverSurvivor(context: CommandContext, client: EnsembleClient, directory: string): Promise<boolean> {
+  const { program, print } = context;
   const folder = await program.logDirectoryOf(directory);
   const empty = new Error(`${directory} has no log of an ensemble; run recover on a server that has the data`);
   if (!existsSync(folder)) throw empty;
@@ -157,7 +167,11 @@ export async function recoverDirectory(context: CommandContext): Promise<boolean
     if (!isConfirmed(context)) return false;
     const copy = join(folder, `before-recovery-${new Date().toISOString().replaceAll(/[-:.]/g, "")}`);
     print(`keeping the present log and snapshots in ${copy}`);
-    await keepCopy(folder, copy);
+    await keepCopy(folder, copy).catch(async (thrown: unknown) => {
+      // An incomplete copy would take the space that the next attempt needs.
+      if (isOutOfSpace(thrown)) await rm(copy, { recursive: true, force: true });
+      throw thrown;
+    });
     // This command holds the lock already.
     const storage = { ...disk, lock: async () => ({ release: async () => undefined }) };
     await recoverQuorum({ id: facts.id, storage, protocol: zab() });

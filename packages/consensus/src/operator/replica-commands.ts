@@ -3,7 +3,7 @@ import { formatAddress } from "@tutti/stdx";
 import { formatZxid } from "../core/zxid.ts";
 import { messageOf } from "../driver/call-machine.ts";
 import { type CommandContext, parseId, printRows } from "./command-context.ts";
-import { hasReport, leaderOf, type Contact, type Responder } from "./ensemble-client.ts";
+import { hasReport, leaderOf, type Contact, type EnsembleClient, type Responder } from "./ensemble-client.ts";
 import { countVotes, describeOutsider, describeVotes, type EnsembleVotes } from "./ensemble-votes.ts";
 
 function memberIdsOf({ report: { members } }: Responder): readonly number[] {
@@ -17,9 +17,16 @@ function votesAmong(contacts: readonly Contact[], { report: leader }: Responder)
   return countVotes(leader.members, running);
 }
 
+/** A silent server delays a survey by seconds, in which the others may elect a leader. So they are asked again. */
+async function surveyAfresh(client: EnsembleClient): Promise<readonly Contact[]> {
+  const contacts = await client.survey();
+  if (contacts.every(hasReport)) return contacts;
+  return Promise.all(contacts.map(async (one) => (hasReport(one) ? client.contact(one.id, one.address) : one)));
+}
+
 export async function showStatus(context: CommandContext): Promise<boolean> {
   const client = await context.connect();
-  const contacts = await client.survey();
+  const contacts = await surveyAfresh(client);
   const rows = contacts.map(({ id, address, report, failure }) => ({
     server: id,
     address: formatAddress(address),

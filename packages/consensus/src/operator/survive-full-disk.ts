@@ -1,4 +1,5 @@
-import { createBackoff, isOutOfSpace } from "@tutti/stdx";
+import { createBackoff, isOutOfSpace, retry, type RetryPolicy } from "@tutti/stdx";
+import type { Logger } from "../ports/logger.ts";
 
 /** A server from one start to its stop. */
 interface Run {
@@ -23,6 +24,29 @@ interface SurvivingServer<Server> extends Run {
 }
 
 const fullDisk = "the disk is full; this server recovers from its log when there is space";
+const restartPolicy: RetryPolicy = { firstDelayMs: 100, delayMsMax: 2000 };
+
+/**
+ * Repeats the first start of a server while its disk is full. Returns undefined if the signal ends the wait.
+ * @internal
+ */
+export async function startWithSpace<Server>(
+  start: () => Promise<Server>,
+  logger: Pick<Logger, "warn">,
+  signal: AbortSignal,
+): Promise<Server | undefined> {
+  let hasWarned = false;
+  const isRetryable = (thrown: unknown): boolean => {
+    if (!isOutOfSpace(thrown) || signal.aborted) return false;
+    if (!hasWarned) logger.warn(fullDisk);
+    hasWarned = true;
+    return true;
+  };
+  return retry(start, { ...restartPolicy, signal, isRetryable }).catch((thrown: unknown) => {
+    if (signal.aborted && (isOutOfSpace(thrown) || thrown === signal.reason)) return undefined;
+    throw thrown;
+  });
+}
 
 /**
  * Starts a server again whenever a full disk has stopped it. After a failed sync the system may have dropped the written pages, and a
@@ -35,7 +59,7 @@ export function surviveFullDisk<Server extends Run>(
 ): SurvivingServer<Server> {
   const closing = new AbortController();
   const { signal } = closing;
-  const backoff = createBackoff({ firstDelayMs: 100, delayMsMax: 2000 }, { signal });
+  const backoff = createBackoff(restartPolicy, { signal });
   const changes = new Map<string, (server: Server) => unknown>();
   const changing = new Set<Promise<unknown>>();
   const state: { current: Server; problem: string | undefined } = { current: first, problem: undefined };

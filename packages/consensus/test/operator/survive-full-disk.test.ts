@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { surviveFullDisk } from "../../src/operator/survive-full-disk.ts";
+import { startWithSpace, surviveFullDisk } from "../../src/operator/survive-full-disk.ts";
 
 function createRun() {
   const { promise: stopped, resolve: stop } = Promise.withResolvers<unknown>();
@@ -23,4 +23,23 @@ test("a change that is in progress during a restart reaches the next run", async
   await recovered.promise;
   expect(second.users).toBe("new");
   await runs.close();
+});
+
+const full = new Error("ENOSPC: no space left on device");
+
+test("a first start waits for space, and warns once", async () => {
+  const [failures, warnings] = [[full, full], [] as string[]];
+  const start = async (): Promise<string> => (failures.pop() === undefined ? "server" : Promise.reject(full));
+  const logger = { warn: (message: string) => void warnings.push(message) };
+  expect(await startWithSpace(start, logger, new AbortController().signal)).toBe("server");
+  expect(warnings).toEqual([expect.stringContaining("the disk is full")]);
+});
+
+test("a signal ends the wait for space, but hides no other error", async () => {
+  const shutdown = new AbortController();
+  const logger = { warn: () => shutdown.abort() };
+  expect(await startWithSpace(() => Promise.reject(full), logger, shutdown.signal)).toBeUndefined();
+  await expect(startWithSpace(() => Promise.reject(new Error("EACCES")), logger, shutdown.signal)).rejects.toThrow(
+    "EACCES",
+  );
 });

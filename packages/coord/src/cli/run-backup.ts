@@ -13,7 +13,7 @@ import {
 } from "../core/apache/snapshot-file.ts";
 import type { SnapshotState } from "../core/snapshot.ts";
 import { findLaterFile } from "../server/import-data.ts";
-import { hexOf } from "../server/server-context.ts";
+import { describeState } from "./describe-state.ts";
 import { exitCodes } from "./exit-codes.ts";
 
 const backupHelp = `usage: tutti-coord backup DIRECTORY --admin http://host:port --auth digest:super:password [--allow-stale] [--timeout-ms MS]
@@ -151,6 +151,6 @@ export async function runBackup(given: readonly string[], print: (text: string) 
   const { tree, sessions, lastZxid } = state;
   print(`${await store(directory, state)}\n`);
   // Scripts read the path from standard error.
-  process.stdout.write(`${tree.nodeCount} nodes and ${sessions.all.size} sessions up to zxid ${hexOf(lastZxid)}\n`);
+  process.stdout.write(`${describeState(tree.nodeCount, sessions.all.size, lastZxid)}\n`);
   return exitCodes.ok;
 }

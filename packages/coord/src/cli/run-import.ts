@@ -1,6 +1,8 @@
 import { parseArgs } from "node:util";
+import { warnOfOtherOwner } from "@tutti/consensus";
 import { hasApacheLogs, importDataDirectory } from "../server/import-data.ts";
 import { hasData, locateConfiguredData } from "../server/locate-data.ts";
+import { describeState } from "./describe-state.ts";
 import { exitCodes } from "./exit-codes.ts";
 import { readConfig } from "./read-config.ts";
 
@@ -43,6 +45,7 @@ export async function runImport(given: readonly string[], print: Print): Promise
   const located = configured.options.dataDir ?? zooDataDir;
   // Do not write where ZooKeeper still keeps its logs. The server finds the data where it lies.
   const dataDir = hasLogs && !(await hasData(located)) ? await locateConfiguredData(zooDataDir, undefined) : located;
+  await warnOfOtherOwner(dataDir, (message) => print(`warning: ${message}\n`));
   const imported = await importDataDirectory({
     source,
     dataDir,
@@ -51,9 +54,6 @@ export async function runImport(given: readonly string[], print: Print): Promise
     ...(logSource === undefined ? {} : { logSource }),
     ...(configured.kind === "member" ? { id: configured.options.id, servers: configured.servers } : {}),
   });
-  const zxid = `0x${imported.lastZxid.toString(16)}`;
-  print(
-    `${imported.nodeCount} nodes and ${imported.sessionCount} sessions up to zxid ${zxid} imported into ${dataDir}\n`,
-  );
+  print(`${describeState(imported.nodeCount, imported.sessionCount, imported.lastZxid)} imported into ${dataDir}\n`);
   return exitCodes.ok;
 }

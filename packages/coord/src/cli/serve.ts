@@ -1,4 +1,4 @@
-import { startWhenResolved } from "@tutti/consensus";
+import { startWhenResolved, startWithSpace } from "@tutti/consensus";
 import { formatAddress } from "@tutti/stdx";
 import type { AuditEntry } from "../ports/server-event.ts";
 import type { Logger } from "../ports/logger.ts";
@@ -21,10 +21,11 @@ If the configuration has server.N lines, the server joins that ensemble. dataDir
   --log-format FORMAT  text (default) or json, one object per line with time, level and message
 `;
 
-function start(configured: Configured, logger: Logger): Promise<CoordServer> {
+function start(configured: Configured, logger: Logger, signal: AbortSignal): Promise<CoordServer | undefined> {
   if (configured.ignored.length > 0) logger.warn(`ignored settings: ${configured.ignored.join(", ")}`);
   if (configured.unused.length > 0) logger.warn(`settings without effect: ${configured.unused.join("; ")}`);
-  if (configured.kind === "alone") return startServer({ ...configured.options, logger });
+  if (configured.kind === "alone")
+    return startWithSpace(() => startServer({ ...configured.options, logger, signal }), logger, signal);
   if ((configured.options.secret ?? configured.options.linkTls) === undefined && configured.servers.size > 1) {
     logger.warn("links between servers are not authenticated: set tutti.secretFile, or block access to their ports");
   }
@@ -41,7 +42,11 @@ function start(configured: Configured, logger: Logger): Promise<CoordServer> {
     const isUsual = code === "connect-failed" || code === "closed";
     logger[isUsual ? "debug" : "warn"](`link to ${peer ?? "?"}: ${message}`);
   };
-  return startWhenResolved(() => startMember({ ...configured.options, logger, onLinkProblem }), logger);
+  const join = (): Promise<CoordServer> => {
+    signal.throwIfAborted();
+    return startMember({ ...configured.options, logger, onLinkProblem, signal });
+  };
+  return startWithSpace(() => startWhenResolved(join, logger), logger, signal);
 }
 
 /** Formats an entry like ZooKeeper's audit log. */
@@ -56,12 +61,12 @@ export async function serve(config: string, logger: Logger): Promise<number> {
   boundYoungGeneration(32 * 1024 * 1024);
   const configured = await readConfig(config, process.env);
   await warnAboutApacheData(configured, logger);
-  const server = await start(configured, logger);
+  const server = await start(configured, logger, shutdownSignal());
+  if (server === undefined) return exitCodes.ok;
   const unfollows = (["clients", "admin", "links"] as const).map((port) => {
     const files = configured.certificates[port];
     return files && followCertificates(files.paths, async () => server.reloadTls(await files.read(), port), logger);
   });
-  shutdownSignal().addEventListener("abort", () => void server.close());
   if (configured.options.audit === true) {
     server.events.on("audit", (entry) => void process.stdout.write(`${auditLine(entry)}\n`));
   }

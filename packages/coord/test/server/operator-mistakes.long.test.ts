@@ -9,8 +9,10 @@ import { connect as connectTls } from "node:tls";
 import { createFileDisk, recoverQuorum, runEnsembleCommand, zab } from "@tutti/consensus";
 import { freePorts, hasOpenssl, makeCertificate } from "@tutti/testkit";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { describeState } from "../../src/cli/describe-state.ts";
 import { ensembleProgram } from "../../src/cli/ensemble-program.ts";
 import { runBackup } from "../../src/cli/run-backup.ts";
+import { runImport } from "../../src/cli/run-import.ts";
 import { encodeApacheSnapshot } from "../../src/core/apache/snapshot-file.ts";
 import { DataTree } from "../../src/core/data-tree.ts";
 import { SessionTable } from "../../src/core/session-table.ts";
@@ -215,4 +217,19 @@ test.runIf(process.geteuid?.() === 0)("root cannot recover the log of another us
   await Promise.all([first.close(), second.close()]);
   for (const name of await readdir(root, { recursive: true })) await chown(join(root, name), 65_534, 65_534);
   await expect(run("recover", "--confirm")).rejects.toThrow("must run as user 65534");
+});
+
+test.runIf(process.geteuid?.() === 0).each([0, 65_534])(
+  "root's import warns only of another owner: %i",
+  async (uid) => {
+    const [config, lines] = [join(root, "zoo.cfg"), [] as string[]];
+    await writeFile(config, `dataDir=${join(root, "data")}\nclientPort=0`);
+    await chown(root, uid, uid);
+    expect(await runImport([await writeSource(1), "--config", config], (line) => lines.push(line))).toBe(0);
+    expect(lines.join().includes(`chown -R ${uid}`)).toBe(uid !== 0);
+  },
+);
+
+test("a summary counts one session in the singular", () => {
+  expect(describeState(5, 1, 16n)).toBe("5 nodes and 1 session up to zxid 0x10");
 });

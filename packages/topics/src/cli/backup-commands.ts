@@ -1,4 +1,5 @@
 import { parseArgs } from "node:util";
+import { warnOfOtherOwner } from "@tutti/consensus";
 import { shutdownSignal } from "@tutti/stdx/server";
 import { type BackupSummary, backUpTopics, restoreTopics } from "../backup/backup-api.ts";
 import { invalidOptions } from "../client/option-checks.ts";
@@ -28,6 +29,7 @@ export async function runRestore(args: readonly string[]): Promise<boolean> {
   const { values, positionals } = parseArgs({ args: [...args], options: serveFlags, allowPositionals: true });
   const [backup, { directory, id, servers }] = [backupOf("restore", positionals), ensembleTargetOf(values)];
   if (directory === undefined) throw invalidOptions("--directory is required");
+  await warnOfOtherOwner(directory, (message) => stderrLogger.warn(message));
   const summary = await restoreTopics(backup, {
     directory,
     id,

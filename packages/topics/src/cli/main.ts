@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { text } from "node:stream/consumers";
 import { parseArgs } from "node:util";
 import { boundYoungGeneration, exitCodes, followCertificates, runProgram, shutdownSignal } from "@tutti/stdx/server";
-import { type KafkaMember, type KafkaMemberOptions, startKafkaMember } from "../server/start-kafka-member.ts";
+import { type KafkaMember, type KafkaMemberOptions, startMemberUntil } from "../server/start-kafka-member.ts";
 import { type KafkaServer, type KafkaServerOptions, startKafkaServer } from "../server/start-kafka-server.ts";
 import { TopicsError } from "../topics-error.ts";
 import { readUsers } from "./security-flags.ts";
@@ -81,8 +81,8 @@ Exit status: 0 success, 1 a failure, damage or a change without --confirm, 2 wro
 `;
 
 /** Resolves when the process is asked to end. */
-async function untilSignal(): Promise<undefined> {
-  await once(shutdownSignal(), "abort");
+async function untilSignal(signal: AbortSignal): Promise<undefined> {
+  if (!signal.aborted) await once(signal, "abort");
 }
 
 function reloadOnChange(
@@ -110,16 +110,19 @@ async function serveAlone(options: KafkaServerOptions, files: WatchedFiles): Pro
   boundYoungGeneration(4 * 1024 * 1024);
   const server = await startKafkaServer(options);
   reloadOnChange(server, files, options);
-  await untilSignal();
+  await untilSignal(shutdownSignal());
   await server.close();
   return exitCodes.ok;
 }
 
 async function serveInEnsemble(options: KafkaMemberOptions, files: WatchedFiles): Promise<number> {
-  const { startWhenResolved } = await import("@tutti/consensus");
-  const member = await startWhenResolved(() => startKafkaMember(options), resolveLogger(options));
+  const { startWhenResolved, startWithSpace } = await import("@tutti/consensus");
+  const [signal, logger] = [shutdownSignal(), resolveLogger(options)];
+  const start = (): Promise<KafkaMember> => startWhenResolved(() => startMemberUntil(options, signal), logger);
+  const member = await startWithSpace(start, logger, signal);
+  if (member === undefined) return exitCodes.ok;
   reloadOnChange(member, files, options);
-  const error = await Promise.race([member.stopped, untilSignal()]);
+  const error = await Promise.race([untilSignal(signal), member.stopped]);
   await member.close();
   return error === undefined ? exitCodes.ok : exitCodes.failed;
 }

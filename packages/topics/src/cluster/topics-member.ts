@@ -67,6 +67,9 @@ const requestBytesMax = 105_906_176;
 /** Size of the changes that the log keeps in memory between two snapshots. */
 const snapshotBytes = 16_777_216;
 const stallMsDefault = 5000;
+const voteHint =
+  "Servers without data get no vote, unless all are new and connected. " +
+  "If a quorum has lost its data for good, see tutti-topics recover --help";
 /** A follower reports its space after so many bytes of records. */
 const reportEveryBytes = 524_288;
 
@@ -133,7 +136,14 @@ export class TopicsMember {
     const { leader, epoch } = replica.status();
     member.#follow(leader, epoch);
     replica.events.on("leader", (change) => member.#follow(change.leader, change.epoch));
-    replica.events.on("slowDisk", ({ waitedMs }) => options.warn(`the disk has not responded for ${waitedMs} ms`));
+    replica.events.on("slowDisk", ({ waitedMs }) => {
+      const full = options.store.space?.findProblem();
+      options.warn(
+        full === undefined
+          ? `the disk has not responded for ${waitedMs} ms`
+          : `a write has waited for ${waitedMs} ms: ${full}`,
+      );
+    });
     void replica.stopped.then((error) => {
       if (error !== undefined) void member.#end(TopicsError.from(error, "storage-failed"));
     });
@@ -207,12 +217,14 @@ export class TopicsMember {
 
   /** Returns why this member cannot serve; undefined if it can. */
   findProblem(): string | undefined {
-    const { stall, isRemoved, rejections = [] } = this.status ?? {};
+    const { stall, isRemoved, role, rejections = [] } = this.status ?? {};
     if (stall !== undefined || this.leader !== undefined) return stall;
     if (isRemoved === true) return "this server was removed from the ensemble";
-    return ["this server has no leader, or is catching up", ...rejections.slice(0, 1).map(({ reason }) => reason)].join(
-      ": ",
-    );
+    const waiting = "this server has no leader, or is catching up";
+    if (rejections[0] !== undefined) return `${waiting}: ${rejections[0].reason}`;
+    if (role !== "looking") return waiting;
+    const quorum = `${Math.floor(this.voters.length / 2) + 1} of ${this.voters.length}`;
+    return `this server has no leader: ${quorum} voting servers must agree. ${voteHint}`;
   }
 
   #readMembers(): void {

@@ -10,8 +10,12 @@ import type { KafkaMember, KafkaMemberOptions, KafkaMemberServer } from "./start
 const portOf = (address: string): number => Number(address.slice(address.lastIndexOf(":") + 1));
 
 /** Opens a server of an ensemble and its own client. After a full disk the server starts again, with the same ports, certificates and users. */
-export async function openMemberHandle(options: KafkaMemberOptions, own: KafkaMemberServer): Promise<KafkaMember> {
-  const first = await openKafkaMember(options, own);
+export async function openMemberHandle(
+  options: KafkaMemberOptions,
+  own: KafkaMemberServer,
+  shutdown: AbortSignal | undefined,
+): Promise<KafkaMember> {
+  const first = await openKafkaMember(options, own, shutdown);
   const { address, metricsAddress, seeds } = first;
   const again = { ...options };
   if (metricsAddress !== undefined) again.metrics = { ...options.metrics, port: portOf(metricsAddress) };

@@ -151,6 +151,15 @@ function ownServer(options: KafkaMemberOptions): KafkaMemberServer {
  * ```
  */
 export async function startKafkaMember(options: KafkaMemberOptions): Promise<KafkaMember> {
+  return startMemberUntil(options, undefined);
+}
+
+/** Starts a server like `startKafkaMember`. The signal ends its waits for space, which may begin during the start. */
+export async function startMemberUntil(
+  options: KafkaMemberOptions,
+  signal: AbortSignal | undefined,
+): Promise<KafkaMember> {
+  signal?.throwIfAborted();
   checkPresent("startKafkaMember", options, "id, servers and directory");
   checkOptions("startKafkaMember", options, optionNames, optionRules);
   const own = ownServer(options);
@@ -161,5 +170,5 @@ export async function startKafkaMember(options: KafkaMemberOptions): Promise<Kaf
     checkOptions("startKafkaMember: an entry of servers", server, serverNames);
   // Loaded only if needed, because a single server must start quickly and with little memory.
   const { openMemberHandle } = await import("./kafka-member-handle.ts");
-  return openMemberHandle(options, own);
+  return openMemberHandle(options, own, signal);
 }

@@ -1,4 +1,6 @@
+import { once } from "node:events";
 import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
+import { type AddressInfo, createServer, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createMemoryDisk, createMemoryNetwork, processClock, runEnsembleCommand } from "@tutti/consensus";
@@ -7,6 +9,7 @@ import { remedyFor } from "../../src/cli/check-directory.ts";
 import { ensembleProgram } from "../../src/cli/ensemble-program.ts";
 import { TopicsMember } from "../../src/cluster/topics-member.ts";
 import { createMemoryStore } from "../../src/log/memory-store.ts";
+import { DiskSpace } from "../../src/node/disk-space.ts";
 import { addressFormat } from "../../src/server/address-format.ts";
 import { type KafkaMember, startKafkaMember } from "../../src/server/index.ts";
 import { drawServers } from "./draw-servers.ts";
@@ -107,4 +110,51 @@ test("a running server warns if the log gets another client port for it", async 
   const wrong = addressFormat.format({ ...servers.get(2)!, clientPort: servers.get(1)!.clientPort });
   await run("members", "add", `2=${wrong}`);
   await expect.poll(() => lines.join()).toMatch(`the stored address ${wrong}; clients`);
+});
+
+test("status shows what has changed while it waited for a silent server", async () => {
+  const { members, lines, run } = await startThree();
+  await using silent = createServer().listen(0, "127.0.0.1");
+  await once(silent, "listening");
+  const status = run("status", "--server", `4=127.0.0.1:1:${(silent.address() as AddressInfo).port}`);
+  const [socket] = (await once(silent, "connection")) as [Socket];
+  // The first answers arrive before those of a later command.
+  await run("status", "--json");
+  await members.find(({ id, leaderId }) => id !== leaderId)?.close();
+  socket.destroy();
+  await status;
+  expect(lines.filter((line) => /^[123] +\S+ +- /.test(line))).toHaveLength(1);
+});
+
+test("status names recover after two of three disks are lost", async () => {
+  const { root, members, lines, open, run } = await startThree();
+  await Promise.all(members.map((member) => member.close()));
+  for (const id of ["2", "3"]) await rm(join(root, id), { recursive: true });
+  await Promise.all([1, 2, 3].map((id) => open(id)));
+  expect(await run("status")).toBe(false);
+  expect(lines.join()).toMatch(/2 of 3 voting servers.*tutti-topics recover --help/);
+});
+
+test("a member whose log waits for space warns of a full disk", async () => {
+  const [disk, warned] = [createMemoryDisk(), Promise.withResolvers<string>()];
+  let isFull = false;
+  const open: typeof disk.open = async (name) => {
+    const file = await disk.open(name);
+    return {
+      write: (bytes, offset) => file.write(bytes, offset),
+      sync: () => (isFull ? warned.promise.then(() => file.sync()) : file.sync()),
+      close: () => file.close(),
+    };
+  };
+  const member = await TopicsMember.open({
+    ...{ id: 1, transport: createMemoryNetwork().transport, clock: processClock, cleanEveryMs: 30_000 },
+    store: Object.assign(createMemoryStore(), { space: new DiskSpace(tmpdir(), { reserveBytes: 2 ** 60 }) }),
+    storage: { ...disk, open },
+    members: { voters: [1], observers: [] },
+    read: () => Promise.reject(new Error("no member misses records")),
+    warn: (message) => void (message.includes(" ms") && warned.resolve(message)),
+    onReplica: () => void (isFull = true),
+  });
+  onTestFinished(() => member.close());
+  expect(await warned.promise).toMatch(/a write has waited for \d+ ms: the disk is full/);
 });

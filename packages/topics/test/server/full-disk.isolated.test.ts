@@ -1,6 +1,9 @@
+import { readdir } from "node:fs/promises";
+import { runEnsembleCommand } from "@tutti/consensus";
 import { freePorts } from "@tutti/testkit";
 import type { SyncFaults } from "@tutti/testkit/failing-syncs";
 import { afterEach, expect, test, vi } from "vitest";
+import { ensembleProgram } from "../../src/cli/ensemble-program.ts";
 import { startKafkaMember } from "../../src/server/start-kafka-member.ts";
 import { startKafkaServer } from "../../src/server/start-kafka-server.ts";
 import { valuesOf } from "../read-all.ts";
@@ -65,4 +68,19 @@ onLinux("a member whose disk becomes full while it closes does not wait for spac
   await topic.send({ value: "before" });
   faults.pattern = /log-\d+$/;
   await Promise.all([expect(topic.send({ value: "lost" })).rejects.toMatchObject({ code: "closed" }), member.close()]);
+});
+
+onLinux("recover on a full disk names the directory, leaves no partial copy, and can be repeated", async () => {
+  await using scratch = await scratchDirectory();
+  const [port = 0, clientPort = 0] = await freePorts(2);
+  const [directory, servers] = [scratch.at("data"), new Map([[1, { host: "127.0.0.1", port, clientPort }]])];
+  await using member = await startKafkaMember({ id: 1, servers, directory, onWarning });
+  await member.topics.openTopic("t");
+  await member.close();
+  const args = ["recover", "--confirm", "--directory", directory, "--server", `1=127.0.0.1:${clientPort}:${port}`];
+  faults.pattern = /before-recovery/;
+  await expect(runEnsembleCommand(ensembleProgram, args, onWarning)).rejects.toThrow(`${directory} is full; free`);
+  expect((await readdir(directory, { recursive: true })).join()).not.toMatch("before-recovery");
+  faults.pattern = undefined;
+  expect(await runEnsembleCommand(ensembleProgram, args, onWarning)).toBe(true);
 });
