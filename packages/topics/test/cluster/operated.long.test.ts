@@ -1,8 +1,9 @@
 import { once } from "node:events";
 import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
-import { type AddressInfo, createServer, type Socket } from "node:net";
+import { type AddressInfo, connect, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { pipeline } from "node:stream";
 import { createMemoryDisk, createMemoryNetwork, processClock, runEnsembleCommand } from "@tutti/consensus";
 import { expect, onTestFinished, test } from "vitest";
 import { remedyFor } from "../../src/cli/check-directory.ts";
@@ -112,18 +113,19 @@ test("a running server warns if the log gets another client port for it", async 
   await expect.poll(() => lines.join()).toMatch(`the stored address ${wrong}; clients`);
 });
 
-test("status shows what has changed while it waited for a silent server", async () => {
-  const { members, lines, run } = await startThree();
-  await using silent = createServer().listen(0, "127.0.0.1");
-  await once(silent, "listening");
-  const status = run("status", "--server", `4=127.0.0.1:1:${(silent.address() as AddressInfo).port}`);
-  const [socket] = (await once(silent, "connection")) as [Socket];
-  // The first answers arrive before those of a later command.
-  await run("status", "--json");
-  await members.find(({ id, leaderId }) => id !== leaderId)?.close();
-  socket.destroy();
-  await status;
-  expect(lines.filter((line) => /^[123] +\S+ +- /.test(line))).toHaveLength(1);
+test("status asks a server again after another has given no answer", async () => {
+  const { servers, members } = await startThree();
+  await members[2]?.close();
+  let askedCount = 0;
+  await using proxy = createServer((socket) => {
+    askedCount += 1;
+    pipeline(socket, connect(servers.get(1)!.port, "127.0.0.1"), socket, () => undefined);
+  }).listen(0, "127.0.0.1");
+  await once(proxy, "listening");
+  const listed = new Map(servers).set(1, { ...servers.get(1)!, port: (proxy.address() as AddressInfo).port });
+  const flags = [...listed].flatMap(([id, server]) => ["--server", `${id}=${addressFormat.format(server)}`]);
+  await runEnsembleCommand(ensembleProgram, ["status", ...flags], () => undefined);
+  expect(askedCount).toBe(2);
 });
 
 test("status names recover after two of three disks are lost", async () => {
