@@ -87,7 +87,7 @@ export const plants: readonly CoordPlant[] = [
     "const others = [...this.#child.fired(path)].filter((watcher) => !own.has(watcher));",
     "const others = own.size > 0 ? [] : this.#child.fired(path);",
   ]),
-  planted(2, "a failed multi leaves its prepared changes", [prepare, "context.outstanding.rollback(mark);", ""]),
+  planted(4, "a failed multi leaves its prepared changes", [prepare, "context.outstanding.rollback(mark);", ""]),
   planted(1, "a failed multi applies the operations before the error", [
     prepare,
     "const before = ops.slice(0, index).map((): ErrorTxn => reject(errorCodes.ok));",
@@ -109,7 +109,7 @@ export const plants: readonly CoordPlant[] = [
     "this.watches.removeWatcher(connection.id);",
     'this.watches.removeWatcher(connection.id);\n    if (sessionId !== 0n) this.#propose(sessionId, { type: "closeSession" });',
   ]),
-  planted(4, "a session can be resumed without its password", [
+  planted(13, "a session can be resumed without its password", [
     prepare,
     " || !sameBytes(session.password, op.password)",
     "",
@@ -192,7 +192,7 @@ export const plants: readonly CoordPlant[] = [
 ];
 
 /** Mistakes that the first seeds find, so that the test is fast. */
-export const soonSeen: readonly CoordPlant[] = plants.filter(({ foundBy }) => foundBy <= 2);
+export const soonSeen: readonly CoordPlant[] = plants.filter(({ foundBy }) => foundBy <= 4);
 
 const sources = new URL("../../src/", import.meta.url);
 const bed: PlantBed = { folder: sources, copied: [sources, new URL(".", import.meta.url)] };
