@@ -114,11 +114,6 @@ export function changeFields(
   return fields.map((field) => ({ ...change(field), type: inType(field.type) }));
 }
 
-/** Quotes a name for Spark SQL. */
-export function quoted(name: string): string {
-  return `\`${name.replaceAll("`", "``")}\``;
-}
-
 /** Finds a nested field by a path of `FileScan.storedAs`. */
 function fieldAt(fields: readonly DeltaField[], path: readonly string[]): DeltaField | undefined {
   let type: DeltaType | undefined = { type: "struct", fields };

@@ -1,4 +1,5 @@
 import { DatasetError, type FileWrite, type RowCheck, type Schema, type WrittenTableFile } from "@tutti/dataset";
+import { quoted } from "../shared/quoted.ts";
 import { findByName } from "../shared/find-by-name.ts";
 import type { AddFile, Metadata } from "./actions.ts";
 import {
@@ -7,7 +8,6 @@ import {
   fieldsOf,
   mappingModeOf,
   partitionFieldsOf,
-  quoted,
   storedAsOf,
   type DeltaField,
 } from "./delta-schema.ts";

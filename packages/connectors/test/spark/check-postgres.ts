@@ -134,6 +134,11 @@ export async function checkPostgresWrites(trial: ClusterTrial): Promise<void> {
     assert.equal((await spark.rangeFrame(5000).write.to(sink)).rowCount, 5000);
     assert.deepEqual(psql(`SELECT count(*), count(DISTINCT id) FROM ${table}`), ["5000|5000"]);
   });
+  await check("PostgreSQL: a write fails if tasks commit twice with different rows", async () => {
+    const sink = withStep(tableOf(trial, { table: newName() }), (saveAgain) => saveAgain());
+    const rows = spark.sparkSql("select reflect('java.util.UUID', 'randomUUID') as id from range(4)");
+    await assert.rejects(rows.write.to(sink), { message: /twice with different rows/, maybeApplied: false });
+  });
   await check("PostgreSQL: an overwrite fails after a change of what it has read, and after a crash", async () => {
     const name = newName();
     psql(`CREATE TABLE ${name} AS SELECT 1 AS id`);

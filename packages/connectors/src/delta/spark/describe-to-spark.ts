@@ -1,11 +1,11 @@
 import { DatasetError, type Schema, type SparkCluster, type SparkTable, type WriteJob } from "@tutti/dataset";
+import { quoted } from "../../shared/quoted.ts";
 import { findByName } from "../../shared/find-by-name.ts";
 import { failureSql, notOnSpark } from "../../shared/spark-errors.ts";
 import { foreignFiles } from "../begin-write.ts";
 import { conflict, identityOf, retryConflicts, tableExists } from "../conflicts.ts";
 import { notATable } from "../delta-log.ts";
 import { checkLatest, checkMode, timeMsOf, warnOfStreamOptions, type DeltaOptions } from "../delta-options.ts";
-import { quoted } from "../delta-schema.ts";
 import { layoutOf } from "../file-write.ts";
 import { repeatedKeyMessage, upsertPlan } from "../upsert.ts";
 import { keptMetadata, newMetadata } from "../write-metadata.ts";

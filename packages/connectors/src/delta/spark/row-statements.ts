@@ -1,8 +1,8 @@
 import type { Field, Schema, SparkWriteInput } from "@tutti/dataset";
+import { quoted } from "../../shared/quoted.ts";
 import { findByName } from "../../shared/find-by-name.ts";
 import type { Metadata } from "../actions.ts";
 import { valuesOf } from "../assignments.ts";
-import { quoted } from "../delta-schema.ts";
 import { layoutOf } from "../file-write.ts";
 import { allColumns, assignmentsOf, joinConditionOf, metadataAfter, type MergePlan } from "../merge-rows.ts";
 import type {

@@ -10,13 +10,13 @@ import {
   type Timestamp,
   type WriteJob,
 } from "@tutti/dataset";
-import { warnOnce } from "@tutti/stdx";
+import { warnLate, warnOnce } from "@tutti/stdx";
+import { quoted } from "../../shared/quoted.ts";
 import { notOnSpark } from "../../shared/spark-errors.ts";
 import { reportStaleRead } from "../../shared/stale-read.ts";
 import type { Metadata } from "../actions.ts";
 import { conflict, identityOf, tableExists, type ReadVersion } from "../conflicts.ts";
 import { notATable } from "../delta-log.ts";
-import { quoted } from "../delta-schema.ts";
 import { newMetadata } from "../write-metadata.ts";
 
 export const deltaJar: NonNullable<SparkTable["jar"]> = {
@@ -198,10 +198,14 @@ export async function committedVersion({ root, writer }: SparkWrite, operation: 
 /** Returns the number of rows of the commit that has the job's id. A write without rows may have none. */
 export async function writtenRowCount({ root, job, writer }: SparkWrite): Promise<number> {
   for (const count of [1, 5 * recentCount]) {
-    const metrics = (await historyOf(root, writer, count)).find(({ userMetadata }) =>
-      userMetadata?.endsWith(job.id),
-    )?.operationMetrics;
+    const history = await historyOf(root, writer, count);
+    const metrics = history.find(({ userMetadata }) => userMetadata?.endsWith(job.id))?.operationMetrics;
     if (metrics) return Number(metrics.get("numOutputRows") ?? 0) - Number(metrics.get("numCopiedRows") ?? 0);
+    if (history.length < count) return 0;
   }
+  warnLate(
+    "TUTTI_OPERATION",
+    `${root}: the write has succeeded, but is not among the last ${5 * recentCount} commits; its rowCount of 0 is wrong if it had rows`,
+  );
   return 0;
 }

@@ -1,12 +1,13 @@
 // The counterpart of value-text.ts in Spark SQL. JDBC's own conversions depend on the zone and the calendar of the JVM.
 import type { DataType } from "@tutti/dataset";
 import { typeText } from "@tutti/dataset/tables";
+import { quoted } from "../../shared/quoted.ts";
 import { failureSql, notOnSpark } from "../../shared/spark-errors.ts";
 import type { WrittenColumn } from "../written-column.ts";
 
 /** Returns Spark SQL for PostgreSQL's input text of a column. */
 export function inputTextSql({ field: { name, type }, json }: WrittenColumn): string {
-  const sql = nameSql(name);
+  const sql = quoted(name);
   if (json === undefined) return textSql(sql, type);
   if (!hasSameJson(type))
     throw notOnSpark(
@@ -21,17 +22,13 @@ export function inputTextSql({ field: { name, type }, json }: WrittenColumn): st
   return `if(${isInfiniteSql(sql, type)}, ${failure}, ${text})`;
 }
 
-function nameSql(name: string): string {
-  return `\`${name.replaceAll("`", "``")}\``;
-}
-
 /** NaN is greater than Infinity. */
 function isInfiniteSql(sql: string, type: DataType): string {
   if (type.kind === "array") return `exists(${sql}, tutti_item -> ${isInfiniteSql("tutti_item", type.element)})`;
   if (type.kind === "map")
     return `exists(map_values(${sql}), tutti_item -> ${isInfiniteSql("tutti_item", type.value)})`;
   if (type.kind === "struct")
-    return type.fields.map((field) => isInfiniteSql(`${sql}.${nameSql(field.name)}`, field.type)).join(" OR ");
+    return type.fields.map((field) => isInfiniteSql(`${sql}.${quoted(field.name)}`, field.type)).join(" OR ");
   return type.kind === "double" ? `abs(${sql}) >= double('Infinity')` : "false";
 }
 

@@ -2,7 +2,7 @@ import type { ConnectionOptions } from "node:tls";
 import type { SparkTable } from "@tutti/dataset";
 import { formatAddress, withoutBrackets } from "@tutti/stdx";
 import { notOnSpark } from "../../shared/spark-errors.ts";
-import type { Server } from "../postgres-options.ts";
+import type { CheckedOptions } from "../postgres-options.ts";
 import type { Session } from "../session.ts";
 
 export const jdbcJar: NonNullable<SparkTable["jar"]> = {
@@ -11,8 +11,13 @@ export const jdbcJar: NonNullable<SparkTable["jar"]> = {
 };
 
 /** Returns the options with which Spark logs in as this session has, which may have taken them from variables and files. */
-export function jdbcOptions({ client }: Session, server: Server): Readonly<Record<string, string>> {
+export function jdbcOptions(
+  { client }: Session,
+  { server, secrets }: CheckedOptions,
+): Readonly<Record<string, string>> {
   const { host, port, database = "", user = "", password, ssl } = client;
+  // A password from ~/.pgpass is known only now, and errors must hide it, too.
+  if (typeof password === "string") Object.assign(secrets, { jdbcPassword: password });
   if (host.startsWith("/"))
     throw notOnSpark("postgresTable: a Unix socket as host", "name a host that the executors can reach");
   const parameters = new URL(server.url).searchParams;

@@ -30,7 +30,7 @@ export async function openOnSpark(options: CheckedOptions, opening: OpenTableOpt
         return {
           format: "jdbc",
           options: {
-            ...jdbcOptions(session, options.server),
+            ...jdbcOptions(session, options),
             prepareQuery: mark,
             dbtable: forJdbc(unionOf(parts, request.columns)),
             sessionInitStatement: forJdbc(statements.join(";")),

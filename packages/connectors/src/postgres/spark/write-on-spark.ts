@@ -20,7 +20,7 @@ export async function writeOnSpark(options: CheckedOptions, job: WriteJob, write
   if (plan === undefined) return 0;
   const { columns, name } = plan;
   const access = accessOf(options, job.signal);
-  const login = await withSession(access, async (session) => jdbcOptions(session, options.server));
+  const login = await withSession(access, async (session) => jdbcOptions(session, options));
   const items = columns.map((column, index) => `${inputTextSql(column)} AS tutti_${index}`);
   // Tasks of an earlier try of this job may still be writing.
   const staging = `${plan.stagingSchema}.tutti_staging_${randomUUID().replaceAll("-", "")}`;
@@ -57,6 +57,11 @@ export async function writeOnSpark(options: CheckedOptions, job: WriteJob, write
         "write-failed",
         `${name} was not written: the server has lost staged rows, probably in a crash`,
       );
+    if (await withSession(access, (session) => attemptsDiffer(session, staging, columns.length)))
+      throw new DatasetError(
+        "write-failed",
+        `${name} was not written: Spark has run a task twice with different rows; cache() the frame, and write it again`,
+      );
     await write.commit(attempts);
     return attempts.reduce((sum, { rowCount }) => sum + rowCount, 0);
   } catch (thrown) {
@@ -67,6 +72,18 @@ export async function writeOnSpark(options: CheckedOptions, job: WriteJob, write
   } finally {
     changingWrites.delete(job.id);
   }
+}
+
+/** If so, rows may have moved between partitions, and no choice of attempts is safe. Only repeated partitions are hashed. */
+async function attemptsDiffer({ query }: Session, staging: string, columnCount: number): Promise<boolean> {
+  const values = Array.from({ length: columnCount }, (_, index) => `tutti_${index}`);
+  const { rows } = await query(
+    `WITH attempts AS (SELECT DISTINCT tutti_partition, tutti_attempt FROM ${staging}), sums AS (
+       SELECT tutti_partition, count(*) AS n, sum(hashtextextended(ROW(${values.join(", ")})::text, 0)) AS hash FROM ${staging}
+       WHERE tutti_partition IN (SELECT tutti_partition FROM attempts GROUP BY 1 HAVING count(*) > 1) GROUP BY 1, tutti_attempt)
+     SELECT tutti_partition FROM sums GROUP BY 1 HAVING count(DISTINCT (n, hash)) > 1`,
+  );
+  return rows.length > 0;
 }
 
 type TaggedAttempt = StagedAttempt & { readonly partition: number };
