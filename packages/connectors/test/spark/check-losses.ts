@@ -81,7 +81,7 @@ export async function checkCaches({ check, tutti, spark, hosts }: ClusterTrial):
       ];
       const child = parent
         .groupBy("id")
-        .agg(() => ({ m: expr("map(1, max(id))"), mean: expr("avg(id / 3)") }))
+        .agg(() => ({ m: expr("map(1, max(id))"), list: expr("array(max(id), null)"), mean: expr("avg(id / 3)") }))
         .cache();
       const random = spark.rangeFrame(3).withColumn("u", expr("uuid()")).cache();
       for (const frame of [child, changed, appended, overwritten, asRdd, random]) await frame.count();

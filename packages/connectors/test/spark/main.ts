@@ -7,6 +7,7 @@ import { createTally } from "@tutti/testkit";
 import { startS3 } from "../../../dataset/test/files/s3/start-s3.ts";
 import { startPostgres } from "../postgres/start-postgres.ts";
 import { checkDeltaChanges, checkDeltaWrites, checkMixedWriters } from "./check-delta.ts";
+import { checkGateway } from "./check-gateway.ts";
 import { checkJob } from "./check-job.ts";
 import { checkCaches, checkOverwrites } from "./check-losses.ts";
 import { checkPostgresReads, checkPostgresWrites } from "./check-postgres.ts";
@@ -27,6 +28,7 @@ try {
     if (new RegExp(values.only).test(name)) await tally.check(name, run);
   };
   for (const part of [
+    checkGateway,
     checkPostgresReads,
     checkPostgresWrites,
     checkDeltaWrites,

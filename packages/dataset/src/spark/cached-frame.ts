@@ -138,7 +138,8 @@ function checksumOf(rows: RelationInit, plan: ResolvedPlan): RelationInit {
     if (type.kind === "double" && hasSums)
       return `if(${name} = rint(${name}) AND abs(${name}) >= 1e10, string(${name}), format_string('%.9e', ${name}))`;
     // Spark does not hash maps and variants, and skips NULL.
-    return someType(type, (one) => one.kind === "map" || isVariant(one)) ? `string(${name})` : name;
+    if (someType(type, (one) => one.kind === "map" || isVariant(one))) return `string(${name})`;
+    return type.kind === "array" || type.kind === "struct" ? `${name}, string(${name})` : name;
   });
   const hash = `xxhash64(${[...values, ...columns.map((name) => `isnull(${name})`), "0"].join(", ")})`;
   return projected(relation, [

@@ -251,7 +251,7 @@ function createSpark(
   };
   let closing: Promise<void> | undefined;
   // The server drops what the session has: cached frames, functions and running queries.
-  const close = afterCommands(() => (closing ??= session.close(executor.close())));
+  const close = afterCommands(() => (closing ??= session.close(() => executor.close())));
   return {
     ...members,
     parquetRows: (path, options) => readParquetObjects(source, path, options),

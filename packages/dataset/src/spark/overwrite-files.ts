@@ -2,19 +2,22 @@
 import { randomUUID } from "node:crypto";
 import path from "node:path";
 import { unescape } from "node:querystring";
+import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import type { QueryScope } from "../base/query-scope.ts";
 import { retryLostOutputs } from "../base/retry-lost-outputs.ts";
 import { cleanUp } from "../files/publish/clean-up.ts";
 import { transferOptionsOf, type QueryRun, type SaveTarget } from "../frame/session/frame-engine.ts";
 import type { ResolvedPlan } from "../plan/resolved-plan.ts";
+import { subqueriesOf, walkPlan } from "../plan/walk-plan.ts";
 import { filesOf } from "./javascript/cluster-files.ts";
 import type { JarClient } from "./javascript/jar-client.ts";
 import { withNames, type RelationInit } from "./relation.ts";
 import { rootOf } from "./run-operation.ts";
-import { checkpointRelation, createCheckpoint, removeCheckpoint, writeRows } from "./run-relation.ts";
+import { analyzeSchema, checkpointRelation, createCheckpoint, removeCheckpoint, writeRows } from "./run-relation.ts";
 import { settingOf } from "./settings.ts";
 import type { SparkHost, SparkQueries, SparkQuery } from "./spark-queries.ts";
+import { dataSourceRelation } from "./tables/spark-cluster.ts";
 import { fileWrite } from "./write-operation.ts";
 
 interface Overwrite extends SparkHost {
@@ -42,7 +45,7 @@ export async function overwriteFiles(overwrite: Overwrite): Promise<number | und
       options.partitionOverwriteMode ?? (await settingOf(session, "spark.sql.sources.partitionOverwriteMode", signal))
     )?.toLowerCase() === "dynamic";
   if (!(await jar.isAllowed(signal)))
-    return isDynamic
+    return isDynamic || (await isAbsent(overwrite))
       ? undefined
       : await retryLostOutputs(() => queries.use(plan, run, (query) => overwriteWithoutJar(query, overwrite)));
   return await replaceFiles(jar, { directory, depth: isDynamic ? partitionBy.length : 0, scope: run.scope }, (staged) =>
@@ -80,19 +83,21 @@ export async function replaceFiles<T>(
     await discard();
     throw thrown;
   }
-  try {
-    // One request without a signal, so that Spark finishes the swap even if this program ends.
-    const request = { kind: "file", operation: "swap", name: directory, from, depth };
-    const { json } = await jar.request<{ readonly error?: string; readonly message?: string }>(request, {});
-    if (json.error !== undefined) throw new DatasetError("write-failed", json.message ?? json.error);
-  } catch (thrown) {
-    throw cutShort(
-      directory,
-      thrown,
-      `the new rows are in ${from}, except for the files that were already moved to ${directory}; if none was moved, old files may remain there`,
-    );
-  }
-  await discard();
+  await jar.session.delayClose(async () => {
+    try {
+      // One request without a signal, so that Spark finishes the swap even if this program ends.
+      const request = { kind: "file", operation: "swap", name: directory, from, depth };
+      const { json } = await jar.request<{ readonly error?: string; readonly message?: string }>(request, {});
+      if (json.error !== undefined) throw new DatasetError("write-failed", json.message ?? json.error);
+    } catch (thrown) {
+      throw cutShort(
+        directory,
+        thrown,
+        `the new rows are in ${from}, except for the files that were already moved to ${directory}; if none was moved, old files may remain there`,
+      );
+    }
+    await discard();
+  });
   return result;
 }
 
@@ -125,39 +130,91 @@ async function overwriteWithoutJar(query: SparkQuery, overwrite: Overwrite): Pro
   } = overwrite;
   const publish = (relation: RelationInit, where: string): Promise<number> => {
     run.scope.changes.begin();
-    return write(withNames({ ...query, relation }, plan), {}, overwrite).catch((thrown: unknown) =>
-      Promise.reject(cutShort(directory, thrown, where)),
-    );
+    return session
+      .delayClose(() => write(withNames({ ...query, relation }, plan), {}, overwrite))
+      .catch((thrown: unknown) => Promise.reject(cutShort(directory, thrown, where)));
   };
-  const inputs = await session.analyze(
-    { case: "inputFiles", value: { plan: rootOf(query.relation) } },
-    run.scope.signal,
-  );
-  const mayReadTarget =
-    query.caches.length > 0 ||
-    inputs.case !== "inputFiles" ||
-    inputs.value.files.some((file) => `${unescape(file)}/`.includes(`/${path.posix.basename(directory)}/`));
-  if (!mayReadTarget) {
+  const isAtRisk = await mayReadTarget(query, overwrite);
+  const copy = isAtRisk ? await createCopy(overwrite) : undefined;
+  if (copy === undefined) {
     const id = await createCheckpoint(session, query.relation, transferOptionsOf(run));
     try {
-      return await publish(checkpointRelation(id), "the rows are only in its inputs, so run it again");
+      return await publish(
+        checkpointRelation(id),
+        isAtRisk ? "rows that came from the target may be lost" : "the rows are only in its inputs, so run it again",
+      );
     } finally {
       await cleanUp(removeCheckpoint(session, id));
     }
   }
-  const copy = {
-    directory: `${stagingIn(path.posix.dirname(directory))}/rows`,
-    format: "parquet",
-    options: {},
-    partitionBy: [],
-    layout: undefined,
-  } as const;
   await write(withNames(query, plan), copy, overwrite);
   const value = { format: copy.format, paths: [copy.directory] };
   const rowCount = await publish(
     { relType: { case: "read", value: { readType: { case: "dataSource", value } } } },
     `the new rows are in the Parquet files of ${copy.directory}`,
   );
-  await cleanUp(write({ relType: { case: "range", value: { end: 0n, step: 1n } } }, copy, overwrite));
+  await cleanUp(write(noRows, copy, overwrite));
   return rowCount;
+}
+
+const noRows: RelationInit = { relType: { case: "range", value: { end: 0n, step: 1n } } };
+
+/** False if in doubt. */
+async function isAbsent({ session, target, run }: Overwrite): Promise<boolean> {
+  // A read would take such a name as a pattern.
+  if (/[*?[\]{}\\]/.test(target.directory)) return false;
+  const options = { __globPaths__: "false", recursiveFileLookup: "true" };
+  const files = dataSourceRelation({ format: "binaryFile", path: target.directory, options });
+  return await analyzeSchema(session, files, run.scope.signal).then(
+    () => false,
+    (thrown: unknown) => DatasetError.from(thrown).code === "not-found",
+  );
+}
+
+async function mayReadTarget(query: SparkQuery, { session, plan, target, run }: Overwrite): Promise<boolean> {
+  // Spark does not list the files of subqueries and Hive tables.
+  let hidesInputs = query.caches.length > 0;
+  walkPlan(plan, (node) => {
+    hidesInputs ||=
+      node.kind === "sql" || (node.kind === "scan" && node.scan.format === "external") || subqueriesOf(node).length > 0;
+  });
+  if (hidesInputs) return true;
+  const inputs = await session.analyze(
+    { case: "inputFiles", value: { plan: rootOf(query.relation) } },
+    run.scope.signal,
+  );
+  return (
+    inputs.case !== "inputFiles" ||
+    inputs.value.files.some((file) => `${unescape(file)}/`.includes(`/${path.posix.basename(target.directory)}/`))
+  );
+}
+
+/** Creates a directory without rows beside the target. Warns and returns undefined if that is impossible. */
+async function createCopy(overwrite: Overwrite): Promise<SaveTarget | undefined> {
+  const { target } = overwrite;
+  let reason = "it has no parent";
+  if (!/^(?:[\w+.-]+:(?:\/\/[^/]*)?)?\/*$/.test(target.directory)) {
+    const directory = `${stagingIn(path.posix.dirname(target.directory))}/rows`;
+    const copy: SaveTarget = {
+      ...target,
+      directory,
+      format: "parquet",
+      options: {},
+      partitionBy: [],
+      layout: undefined,
+    };
+    try {
+      await write(noRows, copy, overwrite);
+      return copy;
+    } catch (thrown) {
+      const { code, plainMessage } = DatasetError.from(thrown);
+      if (!["query-failed", "not-authorized", "not-found"].includes(code)) throw thrown;
+      reason = plainMessage;
+    }
+  }
+  warnOnce(
+    "TUTTI_OPERATION",
+    `cannot stage rows beside ${target.directory} (${reason}), so rows that come from it are lost if an executor fails during the overwrite; allow Tutti's jar, or write to another directory`,
+  );
+  return undefined;
 }

@@ -39,8 +39,10 @@ export interface SparkSession {
   readonly closed: AbortSignal;
   /** Throws `executor-closed` if the session is closed. */
   readonly checkOpen: () => void;
-  /** `last` is a request that has begun, and that needs the session. */
-  readonly close: (last?: Promise<void>) => Promise<void>;
+  /** Runs work that must not be interrupted. `close` waits for it. */
+  readonly delayClose: <T>(work: () => Promise<T>) => Promise<T>;
+  /** `sendLast` begins a request that needs the session. */
+  readonly close: (sendLast?: () => Promise<void>) => Promise<void>;
 }
 
 export interface SessionOptions {
@@ -59,6 +61,7 @@ export function createSession({ channel, sessionId, userId, clientType, reconnec
   const { client, renewsCredentials } = channel;
   const own = { sessionId: sessionId ?? randomUUID(), userContext: { userId }, clientType };
   const sent = new Set<Promise<unknown>>();
+  const delaying = new Set<Promise<unknown>>();
   const closing = new AbortController();
   setMaxListeners(0, closing.signal);
   let serverId = "";
@@ -108,7 +111,14 @@ export function createSession({ channel, sessionId, userId, clientType, reconnec
     },
     closed: closing.signal,
     checkOpen,
-    close: async (last) => {
+    delayClose: (work) => {
+      const running = work();
+      delaying.add(running);
+      return running.finally(() => delaying.delete(running));
+    },
+    close: async (sendLast) => {
+      while (delaying.size > 0) await Promise.allSettled(delaying);
+      const last = sendLast?.();
       closing.abort();
       await last;
       if (sessionId === undefined && serverId !== "") send((some) => client.releaseSession(some));
