@@ -94,8 +94,11 @@ async function openReader(path: string): Promise<DiskReader | undefined> {
  */
 export function createFileDisk(directory: string): Disk {
   const pathOf = (name: string): string => join(directory, name);
+  /** Resolves when the space of all removed files is free. */
+  let freed: Promise<void> = Promise.resolve();
   return {
     list: async () => {
+      await freed;
       await makeDirectoryDurably(directory);
       return (await readdir(directory)).filter((name) => !isClaimName(name));
     },
@@ -108,6 +111,7 @@ export function createFileDisk(directory: string): Disk {
     },
     openReader: (name) => openReader(pathOf(name)),
     open: async (name) => {
+      await freed;
       const handle = await open(pathOf(name), constants.O_RDWR | constants.O_CREAT);
       const { fd } = handle;
       const file: DiskFile = {
@@ -135,8 +139,19 @@ export function createFileDisk(directory: string): Disk {
       };
     },
     rename: (source, target) => renameWithRetry(pathOf(source), pathOf(target)),
-    remove: (name) => removeWithRetry(pathOf(name)),
+    remove: async (name) => {
+      // Commits wait for this call, and freeing a large file can take 100 ms. An open file is only freed when it is closed.
+      const held = process.platform === "linux" ? await open(pathOf(name)).catch(() => undefined) : undefined;
+      try {
+        await removeWithRetry(pathOf(name));
+      } finally {
+        freed = freed.then(() => held?.close()).catch(() => undefined);
+      }
+    },
     syncDirectory: () => syncDirectory(directory),
-    lock: () => lockDirectory(directory),
+    lock: async () => {
+      const lock = await lockDirectory(directory);
+      return { release: () => freed.then(() => lock.release()) };
+    },
   };
 }
