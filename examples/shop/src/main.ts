@@ -46,6 +46,6 @@ for (const signal of ["SIGTERM", "SIGINT"]) process.once(signal, () => shutdown.
 ports.forEach(start);
 for (; !shutdown.signal.aborted; await sleep(randomInt(400))) {
   const item = ["tea", "coffee", "cocoa", "honey", "bread"][randomInt(5)];
-  await send(JSON.stringify({ id: randomUUID(), item, cents: randomInt(-50, 2500) }));
+  await send(JSON.stringify({ id: `${Date.now()}-${randomUUID()}`, item, cents: randomInt(-50, 2500) }));
 }
 for (const instance of instances) instance.kill();

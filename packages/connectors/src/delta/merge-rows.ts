@@ -58,7 +58,7 @@ export async function mergeRows(
   const key: readonly string[] = Array.isArray(on) ? on : [];
   const predicate = joinConditionOf(plan);
   const condition = columnOf<boolean>(predicate);
-  const candidates = (await keyRanges(transaction, input, key)).reduce((rows, range) => rows.filter(range), target);
+  const candidates = (await keyConditions(transaction, input, key)).reduce((rows, one) => rows.filter(one), target);
   const counts = await changeRows(transaction, files, [
     { rows: candidates.join(source, condition) as DataFrame, clauses: whenMatched.map(clauseOf) },
     { rows: source.join(candidates, condition, "anti"), clauses: whenNotMatched.map(clauseOf) },
@@ -124,8 +124,11 @@ export function allColumns(
   return Object.fromEntries(entries);
 }
 
-/** Returns conditions with the bounds of the source's keys. They skip files, and keep writes to other keys from conflicting. */
-async function keyRanges(
+/** Up to this many rows, keys are listed. With bounds, one old key among new ones would read all files between them. */
+const listedRowsMax = 1000;
+
+/** Returns conditions with the values or the bounds of the source's keys. They skip files, and keep writes to other keys from conflicting. */
+async function keyConditions(
   transaction: Transaction,
   source: DataFrame,
   key: readonly string[],
@@ -140,17 +143,31 @@ async function keyRanges(
     return isExact ? [{ sql: quoted(name), type: kinds.split(" ")[0] ?? "" }] : [];
   });
   if (bounded.length === 0) return [];
-  const items = bounded.map(({ sql, type }, index) => {
-    // Without the cast, a double that was inferred gives a warning when it becomes a string.
-    const value = type === "double" ? `cast(${sql} as double)` : sql;
-    const bounds = `array(string(min(${value})), string(max(${value})))`;
-    return [`k${index}`, expr(`if(count(${sql}) = count(*), ${bounds}, null)`)] as const;
-  });
-  const [row]: readonly Row[] = await source.agg(() => Object.fromEntries(items)).collect(queryOptionsOf(transaction));
+  const summarize = async (rows: DataFrame, listOf: (value: string) => string): Promise<Row | undefined> => {
+    const items = bounded.map(({ sql, type }, index) => {
+      // Without the cast, a double that was inferred gives a warning when it becomes a string.
+      const list = listOf(type === "double" ? `cast(${sql} as double)` : sql);
+      return [`k${index}`, expr(`if(count(${sql}) = count(*), ${list}, null)`)] as const;
+    });
+    const summary = rows.agg(() => ({ ...Object.fromEntries(items), rowCount: expr("count(*)") }));
+    return (await summary.collect(queryOptionsOf(transaction)))[0];
+  };
+  const head = await summarize(source.limit(listedRowsMax + 1), (value) => `collect_set(string(${value}))`);
+  const isListed = Number(head?.["rowCount"]) <= listedRowsMax;
+  const row = isListed
+    ? head
+    : await summarize(source, (value) => `array(string(min(${value})), string(max(${value})))`);
   return bounded.flatMap(({ sql, type }, index) => {
-    const [low, high] = ((row?.[`k${index}`] ?? []) as readonly string[]).map((text) =>
-      lit(text).cast(t[type as "string"]),
-    );
-    return low === undefined || high === undefined ? [] : [expr<string>(sql).between(low, high) as Column<boolean>];
+    const strings = row?.[`k${index}`] as readonly string[] | null;
+    if (strings === null) return [];
+    const values = strings.map((text) => lit(text).cast(t[type as "string"]));
+    const column = expr<string>(sql);
+    // Without rows any condition is right, and this one skips files.
+    if (values.length === 0) return [column.isNull()];
+    return [
+      (isListed
+        ? column.isIn(values)
+        : column.between(...(values as [Column<string>, Column<string>]))) as Column<boolean>,
+    ];
   });
 }

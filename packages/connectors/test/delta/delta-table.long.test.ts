@@ -1,7 +1,7 @@
-import { mkdtempSync, readFileSync, renameSync, rmSync, symlinkSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { col, createContext, struct, t, timestamp, type TableSink } from "@tutti/dataset";
+import { col, createContext, expr, struct, t, timestamp, type TableSink } from "@tutti/dataset";
 import { afterAll, expect, test, vi } from "vitest";
 import { deltaTable } from "../../src/delta/index.ts";
 import { writeCheckpoint } from "../../src/delta/checkpoint.ts";
@@ -184,6 +184,31 @@ test("with uniqueKey, concurrent appends add each key once and change no row", a
   expect(rows.map((row) => Object.values(row).join()).sort()).toEqual([",first", "a,first", "b,later", "c,later"]);
   await expect(tutti.rangeFrame(1).write.mode("overwrite").to(table)).rejects.toThrow("uniqueKey cannot be used");
 });
+
+test.each(["id", "string(id)", "date_from_unix_date(int(id))"])(
+  "an append with an old and a new key %s reads none of the files between them",
+  async (key) => {
+    const directory = path.join(root, `between-${key.slice(0, 2)}`);
+    const table = deltaTable(directory, { uniqueKey: ["id"] });
+    const append = (ids: bigint[]) =>
+      tutti
+        .createDataFrame(
+          ids.map((id) => ({ id })),
+          struct({ id: t.long }),
+        )
+        .select(expr(key).as("id"))
+        .write.mode("append")
+        .to(table);
+    await append([4n, 5n]);
+    const middle = path.join(directory, readdirSync(directory).find((name) => name.endsWith(".parquet")) ?? "");
+    renameSync(middle, `${middle}.away`);
+    await append([1n, 2n]);
+    await append([1n, 9n]);
+    await append([]);
+    renameSync(`${middle}.away`, middle);
+    expect(await tutti.read.from(table).count()).toBe(5);
+  },
+);
 
 test("a write checks the table before its calls, and builds on the version after them", async () => {
   const table = deltaTable(path.join(root, "paid"));
