@@ -334,6 +334,15 @@ export const suites: readonly Suite[] = [
   },
   {
     kind: "stress",
+    name: "soak",
+    about: "the memory, handles, files and CPU time of the example shop in a long run without restarts",
+    program: "scripts/shop/soak-shop.ts",
+    tools: ["venv"],
+    nightly: "--minutes 30",
+    short: "--minutes 2",
+  },
+  {
+    kind: "stress",
     name: "manifests",
     about: "the shipped StatefulSets of both servers grow and shrink, in network namespaces",
     program: "scripts/ensembles/check-manifests.ts",

@@ -20,7 +20,7 @@ interface Lake {
 }
 
 const items = ["tea", "Käse", "=1+1", "it's <b>"];
-const pages = ["/sales", "/report", "/dead-letters", "/report.xlsx", "/orders?id=7"];
+const pages = ["/sales", "/report", "/dead-letters", "/report.xlsx", "/orders?id=00000007"];
 
 /** A steady load of orders and queries, with a ledger of all that the shop has acknowledged. */
 export class Customers {
@@ -101,7 +101,7 @@ export class Customers {
   async #buy(): Promise<void> {
     const number = (this.#count += 1);
     const order = {
-      id: String(number),
+      id: String(number).padStart(8, "0"),
       item: this.#pick(items),
       cents: 1 + this.#random.nextBelow(5000),
     };

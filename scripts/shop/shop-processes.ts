@@ -53,7 +53,7 @@ export class Instance {
     });
   }
 
-  signal(name: "SIGSTOP" | "SIGCONT"): void {
+  signal(name: "SIGSTOP" | "SIGCONT" | "SIGUSR2"): void {
     this.#child?.kill(name);
   }
 
