@@ -221,6 +221,9 @@ importers:
       kafkajs:
         specifier: 2.2.4
         version: 2.2.4
+      saxen:
+        specifier: 11.2.0
+        version: 11.2.0
 
   examples/durable-queue:
     dependencies:

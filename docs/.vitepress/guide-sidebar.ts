@@ -1,131 +1,30 @@
-/** A link, by the name of a page in docs/guide. */
-function page(text: string, name: string): { readonly text: string; readonly link: string } {
-  return { text, link: `/guide/${name}` };
+// The navigation of the guides, from the headings and lists of their index.
+import { readFileSync } from "node:fs";
+
+interface GuideGroup {
+  readonly text: string;
+  /** A collapsed group opens by itself on its own pages. */
+  readonly collapsed: boolean;
+  readonly items: { readonly text: string; readonly link: string }[];
 }
 
-/** In the order of the page that lists them. */
-const recipes = [
-  page("Locks and semaphores", "recipes/lock"),
-  page("Election", "recipes/election"),
-  page("Scheduled tasks, cron jobs", "recipes/schedule"),
-  page("Barriers", "recipes/barrier"),
-  page("Queues", "recipes/queue"),
-  page("Groups, discovery, partitions", "recipes/group"),
-  page("Settings, counters, caches", "recipes/settings"),
-];
+function linkOf(file: string): string {
+  return new URL(file, "file:///guide/").pathname.replace(/(index|README)?\.md$/, "");
+}
 
-export const comingFrom = [
-  page("ZooKeeper and its clients", "from-zookeeper"),
-  page("etcd, Consul, Redis locks", "from-etcd"),
-  page("Spark, PySpark, Streaming", "from-spark"),
-  page("Kafka", "from-kafka"),
-  page("Hadoop MapReduce", "mapreduce"),
-];
+export const guideSidebar: GuideGroup[] = readFileSync(new URL("../guide/index.md", import.meta.url), "utf8")
+  .split(/^## /m)
+  .slice(1)
+  .map((section, index) => ({
+    text: section.slice(0, section.indexOf("\n")).replaceAll("`", "").trim(),
+    // The first group and the numbered paths are open.
+    collapsed: index > 0 && !section.includes("\n1. "),
+    items: [...section.matchAll(/\[(.+?)\]\((.+?)\)/g)].map(([, text = "", file = ""]) => ({
+      text,
+      link: linkOf(file),
+    })),
+  }));
 
-export const packageGuides = [
-  {
-    text: "@tutti/dataset",
-    items: [
-      page("A report from CSV files", "report"),
-      page("DataFrames", "dataframe"),
-      page("Spark SQL", "sql"),
-      page("SQL jobs", "sql-jobs"),
-      page("Files", "files"),
-      page("Excel, Arrow and Avro", "formats"),
-      page("Joins", "joins"),
-      page("Windows", "windows"),
-      page("Queries and JSON in a server", "in-a-server"),
-      page("Pivot and unpivot", "pivot"),
-      page("Dates and times", "dates"),
-      page("NULL", "nulls"),
-      page("Functions", "functions"),
-      page("Differences from Spark", "function-differences"),
-      page("UDFs", "udf"),
-      page("Models and APIs", "models"),
-      page("Charts", "charts"),
-      page("Streaming", "streaming"),
-      page("Read and write Kafka", "kafka"),
-      page("RDDs", "rdd"),
-      page("Graphs", "graph"),
-      page("Machine learning", "ml"),
-      page("Run on Apache Spark", "spark"),
-      page("Spark reference", "spark-reference"),
-    ],
-  },
-  {
-    text: "@tutti/connectors",
-    items: [
-      page("Tables and databases", "tables"),
-      page("Delta Lake", "delta"),
-      page("PostgreSQL", "postgres"),
-      page("From Kafka to PostgreSQL", "kafka-to-postgres"),
-    ],
-  },
-  {
-    text: "@tutti/coord",
-    items: [
-      page("Znodes and sessions", "znodes"),
-      page("A service on three instances", "three-instances"),
-      page("Client", "client"),
-      { ...page("Recipes", "recipes/"), collapsed: true, items: recipes },
-      page("Shutdown", "shutdown"),
-      page("Testing with faults", "testing"),
-      page("Ensembles", "ensemble"),
-      page("Server and command line", "server"),
-    ],
-  },
-  {
-    text: "@tutti/topics",
-    items: [
-      page("Topics", "topics"),
-      page("Retries and dead letters", "retries"),
-      page("TLS and SASL", "topics-security"),
-    ],
-  },
-  {
-    text: "@tutti/runtime",
-    items: [
-      page("Threads and jobs", "executor"),
-      page("Modules and state", "modules"),
-      page("Run a job on a cluster", "cluster-job"),
-      page("Clusters", "cluster"),
-      page("Kubernetes, YARN, Compose", "deploy"),
-    ],
-  },
-  {
-    text: "@tutti/consensus",
-    items: [page("Replicate a state machine", "replication"), page("Simulator", "simulator")],
-  },
-];
+export const packageGuides: GuideGroup[] = guideSidebar.filter(({ text }) => text.includes("@tutti/"));
 
-/** A collapsed group opens by itself on its own pages. */
-export const guideSidebar = [
-  {
-    text: "Start",
-    items: [
-      page("Install", "install"),
-      page("First steps", "start"),
-      page("Where each feature runs", "where-it-runs"),
-      page("Beside other libraries", "comparison"),
-      page("In your project", "in-your-project"),
-      { text: "Examples", link: "/examples/" },
-    ],
-  },
-  ...[
-    ...packageGuides,
-    {
-      text: "In production",
-      items: [
-        page("Guarantees", "guarantees"),
-        page("Errors", "errors"),
-        page("Warnings", "warnings"),
-        page("Operating", "operating"),
-        page("Backups and migration", "backups"),
-        page("Upgrading", "upgrading"),
-        page("Security", "security"),
-        page("Measurements", "measured"),
-      ],
-    },
-    { text: "Coming from", items: comingFrom },
-  ].map((group) => ({ ...group, collapsed: true })),
-];
+export const comingFrom: GuideGroup["items"] = guideSidebar.find(({ text }) => text === "Coming from")?.items ?? [];

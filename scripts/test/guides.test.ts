@@ -18,6 +18,14 @@ test("each guide is in the sidebar and in a list of guides", () => {
   expect(guides.filter((guide) => !isListed(guide) || !isInSidebar(guide))).toEqual([]);
 });
 
+test("each guide outside the reference has code on its first screen", () => {
+  const links = guideSidebar.flatMap(({ text, items }) => (text === "Reference" ? [] : items.map(({ link }) => link)));
+  const firstScreen = (link: string): string[] => readFileSync(`${root}/docs${link}.md`, "utf8").split("\n", 20);
+  expect(
+    links.filter((link) => !link.endsWith("/") && !firstScreen(link).some((line) => line.startsWith("```"))),
+  ).toEqual([]);
+});
+
 test("links between documents lead to a file, and to a heading in it", () => {
   // GitHub and VitePress differ in punctuation only.
   const lettersOf = (text: string): string => text.toLowerCase().replaceAll(/[^a-z0-9]/g, "");
