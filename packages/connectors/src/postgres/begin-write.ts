@@ -1,9 +1,9 @@
-import { DatasetError, type Field, type RowWrite, type WriteJob } from "@tutti/dataset";
+import type { RowWrite, WriteJob } from "@tutti/dataset";
 import { invalidArgument } from "../shared/check-store-options.ts";
-import { findByName } from "../shared/find-by-name.ts";
+import { keyNamesOf, matchColumn, tableExists } from "../shared/database-writes.ts";
 import { isBatchWritten } from "../shared/is-batch-written.ts";
-import { columnsOfRelation, findRelation, relationsBelow, type Relation, type ServerColumn } from "./catalog.ts";
-import { tableExists, type PlannedWrite } from "./commit-write.ts";
+import { columnsOfRelation, findRelation, relationsBelow, type Relation } from "./catalog.ts";
+import type { PlannedWrite } from "./commit-write.ts";
 import { localWrite } from "./local-write.ts";
 import type { CheckedOptions } from "./postgres-options.ts";
 import { changingWrites } from "./read-version.ts";
@@ -87,19 +87,9 @@ async function planWrite(session: Session, options: CheckedOptions, job: WriteJo
   if (relation !== undefined && job.mode === "errorIfExists") throw tableExists(name);
   const existing = relation && (await columnsOfRelation(session, relation));
   const columns = job.schema.map((field): WrittenColumn =>
-    existing === undefined ? createdColumn(field) : matchColumn(field, existing, name),
+    existing === undefined ? createdColumn(field) : writtenColumn(field.type, matchColumn(field, existing, name)),
   );
-  const key = upsertKey.map((wanted) => {
-    const column = findByName(
-      columns.map(({ field }) => field),
-      wanted,
-    );
-    if (column !== undefined) return column.name;
-    throw new DatasetError(
-      "unknown-column",
-      `upsertKey names the column ${JSON.stringify(wanted)}, which the frame lacks`,
-    );
-  });
+  const key = keyNamesOf(upsertKey, columns);
   const { stream, mode } = job;
   if (stream !== undefined && isBatchWritten(stream.batch, (await lastBatchOf(session, place, stream.queryId)) ?? -1))
     return undefined;
@@ -134,13 +124,4 @@ async function currentSchema({ query }: Session, name: string): Promise<string> 
   const schema = (await query<{ schema: string | null }>("SELECT current_schema() AS schema")).rows[0]?.schema;
   if (typeof schema === "string") return schema;
   throw invalidArgument(`${name}: the search_path has no schema for a new table; name it as schema.table`);
-}
-
-function matchColumn(given: Field, existing: readonly ServerColumn[], table: string): WrittenColumn {
-  const column = findByName(existing, given.name);
-  if (column === undefined) {
-    const names = existing.map(({ name }) => name).join(", ");
-    throw new DatasetError("schema-mismatch", `${table} has no column ${JSON.stringify(given.name)}; it has ${names}`);
-  }
-  return writtenColumn(given.type, column);
 }

@@ -1,6 +1,7 @@
 import { DatasetError, type WriteJob } from "@tutti/dataset";
 import { throwIfAborted } from "@tutti/dataset/tables";
 import { createBackoff, warnOnce } from "@tutti/stdx";
+import { tableExists, transactionRetries } from "../shared/database-writes.ts";
 import { messageOf } from "../shared/with-retries.ts";
 import type { Access } from "./connect.ts";
 import { createUnlessExists } from "./create-table.ts";
@@ -25,13 +26,6 @@ export interface PlannedWrite extends StreamTarget {
   readonly key: readonly string[];
 }
 
-export function tableExists(name: string): DatasetError {
-  return new DatasetError(
-    "output-exists",
-    `${name} already exists; use write.mode("append") or write.mode("overwrite")`,
-  );
-}
-
 /** The statements of a transaction that depend on where the rows are staged. */
 export interface CommitSteps {
   readonly insert: (session: Session) => Promise<void>;
@@ -46,7 +40,6 @@ interface TransactionId {
 }
 
 const epochSql = "concat(extract(epoch FROM pg_stat_get_bgwriter_stat_reset_time())) AS epoch";
-const transactionRetries = { attemptsMax: 10, firstDelayMs: 20, delayMsMax: 1000 };
 
 /** Writes the rows in one transaction. Repeats it after a deadlock, and after a lost connection unless it has committed. */
 export async function commitWrite(plan: PlannedWrite, steps: CommitSteps): Promise<void> {

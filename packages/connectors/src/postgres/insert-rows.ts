@@ -1,4 +1,5 @@
 import { DatasetError } from "@tutti/dataset";
+import { repeatedKey } from "../shared/database-writes.ts";
 import type { PlannedWrite } from "./commit-write.ts";
 import { sqlStateOf } from "./server-error.ts";
 import type { Session } from "./session.ts";
@@ -9,11 +10,6 @@ export interface StagedRows {
   /** An item of `FROM`. */
   readonly from: string;
   readonly values?: readonly unknown[];
-}
-
-export function repeatedKey({ name, key }: PlannedWrite, cause?: unknown): DatasetError {
-  const what = `${name} was not written: several rows have the same upsertKey (${key.join(", ")}); call dropDuplicates first`;
-  return new DatasetError("write-failed", what, { cause });
 }
 
 /** Checks staged rows, and inserts or upserts them with one statement. */

@@ -1,9 +1,10 @@
 import type { RowWrite } from "@tutti/dataset";
+import { repeatedKey } from "../shared/database-writes.ts";
+import { RowSpool } from "../shared/row-spool.ts";
 import { commitWrite, type PlannedWrite } from "./commit-write.ts";
 import { copyIn } from "./copy-in.ts";
 import { decodeLines, lineEncoder } from "./copy-text.ts";
-import { insertRows, repeatedKey } from "./insert-rows.ts";
-import { RowSpool } from "./row-spool.ts";
+import { insertRows } from "./insert-rows.ts";
 import type { Session } from "./session.ts";
 import { quoted } from "./sql-names.ts";
 import type { StagedAttempt, StagingPart } from "./write-rows.ts";

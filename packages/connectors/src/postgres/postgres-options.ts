@@ -1,7 +1,7 @@
 import type { Decimal, Secrets, Timestamp } from "@tutti/dataset";
-import { showValue, type OptionNames } from "@tutti/stdx";
-import { checkColumnNames, checkCounts, checkStoreOptions, invalidArgument } from "../shared/check-store-options.ts";
-import { pemText } from "../shared/pem-text.ts";
+import type { OptionNames } from "@tutti/stdx";
+import { checkCounts, checkStoreOptions } from "../shared/check-store-options.ts";
+import { checkDatabaseOptions, checkTls, parseUrl } from "../shared/database-options.ts";
 import { reconnectMsOf, type ReconnectOptions } from "../shared/with-retries.ts";
 import { checkUrlParameters } from "./url-parameters.ts";
 
@@ -111,30 +111,12 @@ const foreign = {
 export function checkPostgresOptions(options: PostgresOptions): CheckedOptions {
   checkStoreOptions(caller, options, { names, foreign });
   const { url: given = "postgres://", password, tls, ...rest } = options;
-  const {
-    table,
-    query,
-    parameters,
-    splitCount,
-    connectionsMax = 10,
-    upsertKey,
-    passwordVariable = "PGPASSWORD",
-  } = rest;
-  const reject = (rule: string): Error => invalidArgument(`${caller}: ${rule}`);
-  for (const name of ["table", "query", "partitionColumn", "stagingSchema", "passwordVariable"] as const) {
-    const value = options[name];
-    if (value !== undefined && (typeof value !== "string" || value === "" || value.includes("\0")))
-      throw reject(`${name} must be a non-empty string, got ${showValue(value)}`);
-  }
-  if (password !== undefined && typeof password !== "string")
-    throw reject(`password must be a string, got a ${typeof password}`);
-  if ((table === undefined) === (query === undefined)) throw reject("exactly one of table and query must be set");
-  if (parameters !== undefined && (query === undefined || !Array.isArray(parameters)))
-    throw reject("parameters must be an array, and requires query");
+  const { table, splitCount, connectionsMax = 10, passwordVariable = "PGPASSWORD" } = rest;
+  checkDatabaseOptions(caller, options, ["table", "query", "partitionColumn", "stagingSchema", "passwordVariable"]);
   checkCounts(caller, { splitCount, connectionsMax });
-  checkColumnNames(`${caller}: upsertKey`, upsertKey);
-  const { url, passwordOfUrl } = parseUrl(given);
-  const { key, ...certificates } = checkTls(tls, url);
+  const { url, passwordOfUrl } = parseUrl(caller, given, { schemes: ["postgres", "postgresql"], port: 5432 });
+  checkUrlParameters(url);
+  const { key, ...certificates } = checkTls(caller, tls, url);
   const address = `postgres://${url.host}${url.pathname.replace(/^\/$/, "")}`;
   return {
     ...rest,
@@ -149,32 +131,4 @@ export function checkPostgresOptions(options: PostgresOptions): CheckedOptions {
       reconnectMs: reconnectMsOf(caller, options),
     },
   };
-}
-
-/** Separates a URL from its password. Errors do not show the URL. */
-function parseUrl(given: unknown): { readonly url: URL; readonly passwordOfUrl: string | undefined } {
-  const url = URL.parse(String(given).replace(/^jdbc:/, ""));
-  // A password with `/`, `?` or `#` moves the `@` out of the authority.
-  if (url === null || !/^postgres(ql)?:$/.test(url.protocol) || url.pathname.includes("@") || url.hash !== "") {
-    const rule = "url must look like postgres://user:password@host:5432/database";
-    throw invalidArgument(`${caller}: ${rule}; escape special characters of the password, or use the option password`);
-  }
-  const escaped = url.password.replaceAll(/%(?![0-9a-f]{2})/gi, "%25");
-  const passwordOfUrl = url.searchParams.get("password") ?? (decodeURIComponent(escaped) || undefined);
-  url.password = "";
-  url.searchParams.delete("password");
-  checkUrlParameters(url);
-  return { url, passwordOfUrl };
-}
-
-function checkTls(tls: PostgresOptions["tls"], url: URL): Record<keyof PostgresTls, string | undefined> {
-  const given = tls === undefined || tls === true ? {} : tls;
-  checkStoreOptions(`${caller}: tls`, given, { names: { ca: true, cert: true, key: true } });
-  const inUrlToo = [...url.searchParams.keys()].find((name) => name.startsWith("ssl"));
-  if (tls !== undefined && inUrlToo !== undefined)
-    throw invalidArgument(
-      `${caller}: the option tls cannot be combined with ${inUrlToo} in the url; remove one of them`,
-    );
-  const text = (name: keyof PostgresTls): string | undefined => pemText(`${caller}: tls.${name}`, given[name]);
-  return { ca: text("ca"), cert: text("cert"), key: text("key") };
 }

@@ -1,18 +1,12 @@
 import { createPools, type LeaseRequest } from "../shared/connection-pools.ts";
+import { startSession, type SessionEnds } from "../shared/start-session.ts";
 import { withRetries } from "../shared/with-retries.ts";
 import { connect, type Access, type Connection } from "./connect.ts";
 import { tlsKeyVariable, type CheckedOptions } from "./postgres-options.ts";
 import { sqlStateOf } from "./server-error.ts";
 
-/** A leased connection. Only the first call of `release` or `discard` counts. */
-export interface Session extends Pick<Connection, "client" | "database" | "query" | "errorOf"> {
-  /** Returns the connection to its pool. It must have no transaction. */
-  readonly release: () => void;
-  /** Ends the connection, which rolls back its transaction. */
-  readonly discard: () => void;
-  /** Keeps the connection even if the signal aborts. */
-  readonly ignoreSignal: () => void;
-}
+/** A leased connection. */
+export interface Session extends Pick<Connection, "client" | "database" | "query" | "errorOf">, SessionEnds {}
 
 export interface SessionAccess extends Access, Pick<LeaseRequest<Connection>, "ifFull"> {}
 
@@ -33,35 +27,14 @@ export function loginOf({ server, secret }: Access): string {
 /** Leases a connection, and runs `start`. If that succeeds, the caller must end the session. */
 export async function leaseSession<T>(access: SessionAccess, start: (session: Session) => Promise<T>): Promise<T> {
   const { server, signal, ifFull } = access;
-  const { connection, release } = await lease(loginOf(access), {
+  const leased = await lease(loginOf(access), {
     connect: () => connect(access),
     countMax: server.connectionsMax,
     isLimitError: (thrown) => sqlStateOf(thrown) === "53300",
     ifFull,
     signal,
   });
-  let isEnded = false;
-  const session: Session = {
-    ...connection,
-    ignoreSignal: () => signal?.removeEventListener("abort", session.discard),
-    release() {
-      session.ignoreSignal();
-      if (!isEnded) release();
-      isEnded = true;
-    },
-    discard() {
-      if (!isEnded) connection.close();
-      session.release();
-    },
-  };
-  signal?.addEventListener("abort", session.discard);
-  try {
-    signal?.throwIfAborted();
-    return await start(session);
-  } catch (thrown) {
-    session.discard();
-    throw thrown;
-  }
+  return await startSession(leased, signal, start);
 }
 
 /** The same with retries while the server is unreachable. */

@@ -3,7 +3,7 @@ import { open, unlink, type FileHandle } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { warnOnce } from "@tutti/stdx";
-import { messageOf } from "../shared/with-retries.ts";
+import { messageOf } from "./with-retries.ts";
 
 const memoryBytesMax = 4 * 1024 * 1024;
 
@@ -47,7 +47,7 @@ async function openUnnamed(): Promise<FileHandle | undefined> {
   const file = await open(name, "ax+", 0o600).catch((thrown: unknown) => {
     warnOnce(
       "TUTTI_OPERATION",
-      `rows for PostgreSQL stay in memory, because TMPDIR is not writable: ${messageOf(thrown).split(",")[0]}`,
+      `rows for a database stay in memory, because TMPDIR is not writable: ${messageOf(thrown).split(",")[0]}`,
     );
     return undefined;
   });

@@ -1,0 +1,43 @@
+// Rules that the writes to all SQL databases share.
+import { DatasetError, type Field } from "@tutti/dataset";
+import { findByName } from "./find-by-name.ts";
+
+export function tableExists(name: string): DatasetError {
+  return new DatasetError(
+    "output-exists",
+    `${name} already exists; use write.mode("append") or write.mode("overwrite")`,
+  );
+}
+
+export const transactionRetries = { attemptsMax: 10, firstDelayMs: 20, delayMsMax: 1000 } as const;
+
+export function repeatedKey(
+  { name, key }: { readonly name: string; readonly key: readonly string[] },
+  cause?: unknown,
+): DatasetError {
+  const what = `${name} was not written: several rows have the same upsertKey (${key.join(", ")}); call dropDuplicates first`;
+  return new DatasetError("write-failed", what, { cause });
+}
+
+/** Returns the column of a table that gets a column of the frame. */
+export function matchColumn<Column extends { readonly name: string }>(
+  given: Field,
+  existing: readonly Column[],
+  table: string,
+): Column {
+  const column = findByName(existing, given.name);
+  if (column !== undefined) return column;
+  const names = existing.map(({ name }) => name).join(", ");
+  throw new DatasetError("schema-mismatch", `${table} has no column ${JSON.stringify(given.name)}; it has ${names}`);
+}
+
+/** Returns the columns of `upsertKey` as the table spells them. */
+export function keyNamesOf(upsertKey: readonly string[], columns: readonly { readonly field: Field }[]): string[] {
+  const fields = columns.map(({ field }) => field);
+  return upsertKey.map((wanted) => {
+    const field = findByName(fields, wanted);
+    if (field !== undefined) return field.name;
+    const what = `upsertKey names the column ${JSON.stringify(wanted)}, which the frame lacks`;
+    throw new DatasetError("unknown-column", what);
+  });
+}
