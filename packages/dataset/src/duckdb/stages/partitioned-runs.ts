@@ -43,7 +43,7 @@ export function createPartitionedRuns(options: PartitionedOptions, host: EngineH
     const stored = leaf.kind === "local" ? await splitStored(leaf, { run, count, isRemote: host.isRemote }) : undefined;
     if (stored !== undefined)
       return Array.isArray(stored) ? { kind: "queries", parts: stored.map((query) => ({ query })) } : stored;
-    if (leaf.kind !== "scan")
+    if (leaf.kind !== "scan" || plannedTableOf(leaf.scan)?.rows?.isLocal === true)
       return { kind: "pieces", pieces: await host.execute(leaf, cutRows(leaf.schema, count, host.taskOptions), run) };
     const { rows } = plannedTableOf(leaf.scan) ?? {};
     if (rows !== undefined) {

@@ -8,7 +8,7 @@ import type { QueryRun } from "../../frame/session/frame-engine.ts";
 import { mapScans, type RowHints, type ScanPlan } from "../../frame/tables/scan-hints.ts";
 import { openSource, sourceOfScan, type CheckedTable } from "../../frame/tables/source-scan.ts";
 import { filterText } from "../../frame/tables/table-filter.ts";
-import type { AnyTableSource, ScanRequest, Split, TableScan } from "../../frame/tables/table-source.ts";
+import type { AnyTableSource, RowScan, ScanRequest, Split, TableScan } from "../../frame/tables/table-source.ts";
 import { isSameType, typeText, type Schema } from "../../plan/data-type.ts";
 import type { ScanNode } from "../../plan/plan-node.ts";
 import { fileNameColumn, type ResolvedPlan } from "../../plan/resolved-plan.ts";
@@ -34,6 +34,8 @@ export interface PlannedTable {
 export interface PlannedRows {
   readonly reader: StoreCode;
   readonly splits: readonly Split<unknown>[];
+  /** True if tasks cannot read the splits. */
+  readonly isLocal: boolean;
   /** Reads the splits in this thread, once. Returns the query for their rows. */
   readonly load: (run: Omit<QueryRun, "local">) => Promise<string>;
 }
@@ -213,7 +215,7 @@ async function planUse(use: TableUse, tools: UseTools): Promise<string> {
     throw new DatasetError("invalid-argument", `${source.name}: scan must return { splits, read } or { files }`);
   if (leaf.schema.length > used.length)
     throw new DatasetError("invalid-plan", `inputFileName requires files, but ${source.name} has none`);
-  const { splits } = result as { readonly splits: readonly Split<unknown>[] };
+  const { splits, isLocal = false }: RowScan = result;
   if (splits.some((split) => typeof split !== "object" || split === null || !("part" in split)))
     throw new DatasetError(
       "invalid-argument",
@@ -231,7 +233,7 @@ async function planUse(use: TableUse, tools: UseTools): Promise<string> {
       .then(store.query));
   const bytes = splits.reduce((sum, split) => sum + (split.bytes ?? Infinity), 0);
   const limited = Math.min(bytes, (limit ?? Infinity) * columns.length * valueBytes);
-  planned.set(scan, { found: { ...noFiles, bytes: limited }, rows: { reader, splits, load } });
+  planned.set(scan, { found: { ...noFiles, bytes: limited }, rows: { reader, splits, load, isLocal } });
   return describe(source, request, result);
 }
 

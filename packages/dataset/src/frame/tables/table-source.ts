@@ -106,6 +106,8 @@ export interface RowScan<Part = unknown> extends Pushdown {
   readonly splits: readonly Split<Part>[];
   /** The function that reads one split in a task. */
   readonly read: TaskCode<ReadSplit<Part>>;
+  /** True if the driver's thread reads all splits, and passes the rows to the tasks. `read` and the parts are then not serialized. */
+  readonly isLocal?: boolean;
 }
 
 /** The rows that one task reads. Spark: `InputPartition`. */
