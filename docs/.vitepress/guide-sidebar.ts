@@ -58,6 +58,7 @@ export const packageGuides = [
       page("Tables and databases", "tables"),
       page("Delta Lake", "delta"),
       page("PostgreSQL", "postgres"),
+      page("MySQL and MariaDB", "mysql"),
       page("From Kafka to PostgreSQL", "kafka-to-postgres"),
     ],
   },

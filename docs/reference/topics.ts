@@ -172,7 +172,7 @@ const dataset: readonly TopicGroup[] = [
 ];
 
 const connectors: readonly TopicGroup[] = [
-  entries("Databases", ["PostgreSQL", "postgres"], ["Cassandra", "cassandra"], ["HBase", "hbase"]),
+  entries("Databases", ["PostgreSQL", "postgres"], ["MySQL", "mysql"], ["Cassandra", "cassandra"], ["HBase", "hbase"]),
   entries("Tables in files", ["Delta Lake", "delta"], ["Hive", "hive"]),
 ];
 

@@ -13,6 +13,7 @@ const tools = {
   ip: { probe: ["ip", "-V"], debian: "iproute2" },
   javac: { probe: ["javac", "-version"], debian: "default-jdk-headless" },
   kazoo: { probe: ["/usr/bin/python3", "-c", "import kazoo"], debian: "python3-kazoo" },
+  mariadb: { probe: ["/usr/sbin/mariadbd", "--version"], debian: "mariadb-server-core" },
   micromamba: {
     probe: ["micromamba", "--version"],
     manual: "`conda install --channel conda-forge micromamba` or `brew install micromamba`",

@@ -119,6 +119,15 @@ export const suites: readonly Suite[] = [
   },
   {
     kind: "interop",
+    name: "mysql",
+    about: "reads, writes and streams on MariaDB and MySQL beside another client, and reads on Spark",
+    program: "packages/connectors/test/mysql/main.ts",
+    tools: [...java, "mariadb", "micromamba", "openssl"],
+    sample: "--servers mariadb --only reads,writes",
+    nightly: "",
+  },
+  {
+    kind: "interop",
     name: "spark-cluster",
     about:
       "Delta, PostgreSQL, overwrites and caches on Spark hosts with separate file systems, while executors are killed",

@@ -12,6 +12,7 @@ import { startPostgres, type TestPostgres } from "../test/postgres/start-postgre
 import { aggregate } from "./aggregate.ts";
 import { startJudge } from "../test/delta/start-judge.ts";
 import { commitCase, mergeCase } from "./delta-writes.ts";
+import { mysqlCase } from "./mysql-reads.ts";
 
 const run = promisify(execFile);
 const rowCount = 5_000_000;
@@ -24,11 +25,13 @@ export const benchmark: Benchmark = {
     const directory = mkdtempSync(path.join(tmpdir(), "tutti-tables-"));
     const tutti = createContext();
     const server = await startPostgres();
+    const mysql = mysqlCase(tutti);
     const judge = startJudge();
     return {
       processIds: [judge.processId],
       cases: [
         postgresCase(tutti, server, directory),
+        mysql,
         ...[[], ["town"]].map((names) => deltaCase(tutti, directory, names)),
         mergeCase(tutti, judge.python, directory),
         commitCase(tutti, directory),
@@ -36,6 +39,7 @@ export const benchmark: Benchmark = {
       async close() {
         judge.close();
         await tutti.close();
+        await mysql.close();
         await server.close();
         rmSync(directory, { recursive: true });
       },

@@ -23,6 +23,8 @@ import type { Tally } from "@tutti/testkit";
 export interface StoreUnderTest extends SinkContractStore {
   /** True if the store has no sink. */
   readonly isReadOnly?: boolean;
+  /** True if the driver writes all rows, so that no worker can die during a write. */
+  readonly writesOnDriver?: boolean;
   /** More variables of the workers, such as passwords. */
   readonly workerEnvironment?: Readonly<Record<string, string>>;
 }
@@ -65,6 +67,7 @@ export async function checkStore(tally: Tally, store: StoreUnderTest): Promise<v
     await tutti.createDataFrame(written).write.mode("append").to(sink!);
     deepStrictEqual(await tutti.read.from(source).collect(), written);
   });
+  if (store.writesOnDriver === true) return;
   await tally.check("a write adds each row once although a worker is killed", () =>
     withWorkers(store, async (tutti, marker) => {
       const { source, sink } = await store.createTable([]);

@@ -1,0 +1,76 @@
+// MySQL has no version of a table. A read takes a checksum of its rows instead, and a write repeats it under its locks.
+import type { TableQuery, TableVersion } from "@tutti/dataset";
+import { warnOnce } from "@tutti/stdx";
+import { reportStaleRead } from "../shared/stale-read.ts";
+import type { PlannedWrite } from "./commit-write.ts";
+import type { Server } from "./mysql-options.ts";
+import type { Select } from "./select-sql.ts";
+import { loginOf, withSession, type Session } from "./session.ts";
+import { namesIn, type TableName } from "./sql-text.ts";
+
+/** The tables of the overwrites and upserts in progress, by the ids of their jobs. */
+export const changingWrites: Map<string, TableName> = new Map();
+
+interface Read {
+  readonly server: Server;
+  readonly from: string;
+  readonly select: Select;
+}
+
+/** True if a read may use a table. undefined: it uses a view whose definition is hidden. */
+type Uses = (table: TableName) => boolean | undefined;
+
+/** The content of versions is private, because it has passwords. */
+const versions = new WeakMap<object, Read & { readonly uses: Uses; readonly checksum: string }>();
+
+/** undefined: no write can depend on the read. */
+export async function versionOfRead(
+  session: Session,
+  read: Read,
+  query: TableQuery | undefined,
+): Promise<TableVersion | undefined> {
+  const written = changingWrites.get(query?.writeId ?? "");
+  if (written === undefined && query?.isRetained !== true) return undefined;
+  const uses = await findUses(session, read);
+  if (written !== undefined && query?.isRetained !== true && uses(written) === false) return undefined;
+  const version = {};
+  versions.set(version, { ...read, uses, checksum: await checksumOf(session, read) });
+  return { table: session.serverId, version };
+}
+
+async function findUses({ query }: Session, { from, server }: Read): Promise<Uses> {
+  const views = await query<{ name: string; text: string | null }[]>(
+    `SELECT LOWER(CONCAT(table_schema, '.', table_name)) AS name, view_definition AS text
+     FROM information_schema.views WHERE table_schema <> 'sys'`,
+  );
+  const names = new Set(namesIn(from, server.login.database));
+  // The loop also visits the names that it adds.
+  for (const name of names)
+    for (const inner of namesIn(views.find((view) => view.name === name)?.text ?? "", "")) names.add(inner);
+  const isHidden = views.some(({ name, text }) => names.has(name) && !text);
+  return ({ database, name }) => names.has(`${database}.${name}`.toLowerCase()) || (isHidden ? undefined : false);
+}
+
+async function checksumOf({ query }: Session, { select: { items, rows } }: Read): Promise<string> {
+  const row = `CONCAT_WS(',', ${items.map((item) => `IFNULL(SHA2(${item}, 256), '-')`).join(", ")})`;
+  const hashes = `SELECT CAST(CONV(LEFT(SHA2(${row}, 256), 15), 16, 10) AS UNSIGNED) AS hash FROM ${rows}`;
+  return JSON.stringify(await query(`SELECT SUM(hash) FROM (${hashes}) AS hashes`));
+}
+
+/** Throws if another transaction has changed what a write has read of its own table. The transaction must have no snapshot yet. */
+export async function checkReads(session: Session, { name, table, server, job }: PlannedWrite): Promise<void> {
+  for (const read of job.reads?.() ?? []) {
+    const version = versions.get(read.version as object);
+    if (version === undefined || version.uses(table) === false) continue;
+    const isSameLogin = loginOf(version.server) === loginOf(server);
+    if (!isSameLogin && read.table !== session.serverId) continue;
+    // Locks all rows and the gaps between them. `LOCK TABLES` would commit, and needs another right.
+    await session.query(`SELECT COUNT(*) FROM ${table.sql} USE INDEX () FOR UPDATE`);
+    const reader = { server: version.server, signal: job.signal, ifFull: "exceed" } as const;
+    const now = isSameLogin ? checksumOf(session, version) : withSession(reader, (own) => checksumOf(own, version));
+    if ((await now) === version.checksum) continue;
+    const what = `${name}: a view has changed since the write read it, and may depend on this table`;
+    if (version.uses(table) === true) reportStaleRead(name, read);
+    else warnOnce("TUTTI_STALE_DATA", `${what}; to detect conflicts, GRANT SHOW VIEW to the user`);
+  }
+}

@@ -1,0 +1,52 @@
+import { DatasetError, type WriteJob } from "@tutti/dataset";
+import { isBatchWritten } from "../shared/is-batch-written.ts";
+import { messageOf } from "../shared/with-retries.ts";
+import { checkEngine } from "./check-target.ts";
+import { statusOf } from "./column-types.ts";
+import type { Session } from "./session.ts";
+import { hexLiteral, parseTableName, type TableName } from "./sql-text.ts";
+
+const columns = "target varbinary(256), query_id varbinary(256), batch bigint NOT NULL, PRIMARY KEY (target, query_id)";
+
+/** Returns the table with the last committed batch of each stream. */
+function batchTableOf({ database }: TableName): TableName {
+  return parseTableName("tutti_stream_batches", database);
+}
+
+/** Returns the last committed batch of a stream; without an id, of any one stream. undefined: there is none. */
+export async function lastBatchOf(session: Session, target: TableName, queryId?: string): Promise<number | undefined> {
+  const table = batchTableOf(target);
+  if ((await statusOf(session, table)) === undefined) return undefined;
+  const sql = `SELECT batch FROM ${table.sql} WHERE ${conditionOf(target, queryId)} LIMIT 1`;
+  return (await session.query<{ batch: number }[]>(sql))[0]?.batch;
+}
+
+function conditionOf({ name }: TableName, queryId: string | undefined): string {
+  return `target = ${hexLiteral(name)}${queryId === undefined ? "" : ` AND query_id = ${hexLiteral(queryId)}`}`;
+}
+
+export async function createBatchTable(session: Session, target: TableName): Promise<void> {
+  const table = batchTableOf(target);
+  if ((await statusOf(session, table)) !== undefined) return await checkEngine(session, table);
+  const sql = `CREATE TABLE IF NOT EXISTS ${table.sql} (${columns}) ENGINE = InnoDB`;
+  await session.query(sql).catch((cause: unknown) => {
+    if ((cause as DatasetError).code !== "not-authorized") throw cause;
+    const remedy = `or prepare the table of batches: ${sql}; GRANT SELECT, INSERT, UPDATE ON ${table.sql} TO the_user`;
+    throw new DatasetError("not-authorized", `${messageOf(cause)}, ${remedy}`, { cause });
+  });
+}
+
+/** Records the batch of a stream. Returns false if another run of the query has committed it. */
+export async function claimBatch(
+  { query }: Session,
+  target: TableName,
+  { queryId, batch }: NonNullable<WriteJob["stream"]>,
+): Promise<boolean> {
+  const [{ sql }, condition] = [batchTableOf(target), conditionOf(target, queryId)];
+  const row = hexLiteral([target.name, queryId, -1]);
+  await query(`INSERT INTO ${sql} (target, query_id, batch) VALUES (${row}) ON DUPLICATE KEY UPDATE batch = batch`);
+  const [last] = await query<[{ batch: number }]>(`SELECT batch FROM ${sql} WHERE ${condition} FOR UPDATE`);
+  if (isBatchWritten(batch, last.batch)) return false;
+  await query(`UPDATE ${sql} SET batch = ${batch} WHERE ${condition}`);
+  return true;
+}
