@@ -215,7 +215,7 @@ async function planUse(use: TableUse, tools: UseTools): Promise<string> {
     throw new DatasetError("invalid-argument", `${source.name}: scan must return { splits, read } or { files }`);
   if (leaf.schema.length > used.length)
     throw new DatasetError("invalid-plan", `inputFileName requires files, but ${source.name} has none`);
-  const { splits, isLocal = false }: RowScan = result;
+  const { splits, isLocal = false } = result as RowScan;
   if (splits.some((split) => typeof split !== "object" || split === null || !("part" in split)))
     throw new DatasetError(
       "invalid-argument",
