@@ -100,13 +100,32 @@ function typeOf(field: FieldPacket): Pick<ServerColumn, "type"> & Partial<Pick<S
       return { type: { kind: "timestamp" }, fitsSql: isDateSql };
     case types.datetime:
       return { type: { kind: "timestampNtz" }, fitsSql: isDateSql };
-    case types.null:
     case types.time:
+      return { type: { kind: "string" }, sql: `CONCAT(${sql})` };
+    case types.null:
     case types.json:
       return { type: { kind: "string" } };
     default:
       return { type: { kind: field.characterSet === binaryCharset ? "binary" : "string" } };
   }
+}
+
+/** The form of a value in the rows of a prepared statement. */
+export interface WireForm {
+  /** The size of a number. 0: the value is a length and a text, as `csvValueSql` makes all other types. */
+  readonly bytes: number;
+  readonly isDouble: boolean;
+  readonly isUnsigned: boolean;
+}
+
+export function wireFormOf({ columnType = 0, flags }: FieldPacket): WireForm {
+  const { tiny, short, year, int24, long, longLong, double } = types;
+  const sizes = { [tiny]: 1, [short]: 2, [year]: 2, [int24]: 4, [long]: 4, [longLong]: 8, [double]: 8 };
+  return {
+    bytes: sizes[columnType] ?? 0,
+    isDouble: columnType === double,
+    isUnsigned: ((flags as number) & unsignedFlag) !== 0,
+  };
 }
 
 /** Precedes a value that its type cannot hold. No number starts with its first letter. */

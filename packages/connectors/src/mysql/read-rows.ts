@@ -1,53 +1,65 @@
 import { Readable } from "node:stream";
 import { DatasetError, type CsvBatch, type Field, type ReadTask, type Schema } from "@tutti/dataset";
 import { typeText } from "@tutti/dataset/tables";
+import type { Connection as Client, FieldPacket } from "mysql2";
 import { invalidArgument } from "../shared/check-store-options.ts";
-import { unfitMark } from "./column-types.ts";
+import { unfitMark, wireFormOf, type WireForm } from "./column-types.ts";
 import type { Session } from "./session.ts";
 
-/** A packet of `mysql2`. In a row, each value is its length and its text. */
+/** A packet of `mysql2`. A row has a zero, a bitmap of NULLs from its third bit, and the other values. */
 interface Packet {
   readonly buffer: Buffer;
   readonly offset: number;
   readonly end: number;
-  isEOF(): boolean;
 }
 
-/** The state in which a query of `mysql2` reads rows. It returns the next state. */
-type RowState = (packet: Packet, connection: unknown) => unknown;
+/** A statement of `mysql2`, which has no public way to get its packets. */
+interface Command {
+  /** The current state. It equals `row` while rows arrive. */
+  readonly next: unknown;
+  readonly row: unknown;
+  /** Handles a packet. Returns true after the last one. */
+  execute: (packet: Packet | undefined, connection: unknown) => boolean;
+}
 
 /**
- * Copies the rows of a statement from their packets to CSV, without creating their values. The driver has no public way to get packets,
- * so this replaces one state of its query. The last batch follows the end of the statement, so a reader with a limit keeps the connection.
+ * Copies the rows of a statement from their packets to CSV. The statement is prepared, because printing numbers would make the server the
+ * bottleneck (`bench -- tables`). The last batch follows the end of the statement, so a reader with a limit keeps the connection.
  */
 export async function* readRows(session: Session, sql: string, task: ReadTask): AsyncGenerator<CsvBatch> {
   task.signal.throwIfAborted();
-  let resume: (() => void) | undefined;
+  let active: Client | undefined;
   let isComplete = false;
-  const batches = new Readable({ objectMode: true, highWaterMark: 4, signal: task.signal, read: () => resume?.() });
+  const batches = new Readable({
+    objectMode: true,
+    highWaterMark: 4,
+    signal: task.signal,
+    read: () => active?.resume(),
+  });
+  const csv = new CsvWriter(task.columns, (batch) => void (batches.push(batch) || isComplete || active?.pause()));
   const running = session.call<void>((client, done) => {
-    resume = () => client.resume();
-    const csv = new CsvWriter(task.columns, (batch) => void (batches.push(batch) || isComplete || client.pause()));
-    const query = client.query({ sql, rowsAsArray: true });
-    const original = (query as unknown as { readonly row: RowState }).row;
-    const row: RowState = (packet, connection) => {
-      if (packet.isEOF()) {
-        isComplete = true;
-        csv.flush(0);
-        return original.call(query, packet, connection);
-      }
+    active = client;
+    const query = client.execute(sql);
+    const command = query as unknown as Command;
+    const { execute } = command;
+    command.execute = (packet, connection) => {
+      if (command.next !== command.row || packet?.buffer[packet.offset] !== 0)
+        return execute.call(command, packet, connection);
       const error = batches.destroyed ? undefined : csv.add(packet);
       if (error !== undefined) batches.destroy(error);
-      return row;
+      return false;
     };
-    Object.assign(query, { row }).on("error", done);
-    query.on("end", () => done(undefined));
+    query.on("fields", (fields: unknown) => (csv.forms = (fields as FieldPacket[]).map(wireFormOf)));
+    query.on("error", done).on("end", () => done(undefined));
     query.once("result", () => done(invalidArgument("this version of mysql2 is not supported; install mysql2@3.27")));
   });
-  running.then(
-    () => batches.push(null),
-    (thrown: unknown) => batches.destroy(thrown as Error),
-  );
+  const finish = (): void => {
+    isComplete = true;
+    active?.unprepare(sql);
+    csv.flush(0);
+    batches.push(null);
+  };
+  running.then(finish).catch((thrown: unknown) => batches.destroy(thrown as Error));
   try {
     yield* batches as AsyncIterable<CsvBatch>;
   } finally {
@@ -58,9 +70,12 @@ export async function* readRows(session: Session, sql: string, task: ReadTask): 
 const batchBytes = 256 * 1024;
 const [quote, comma, lineFeed, unfitByte] = [0x22, 0x2c, 0x0a, unfitMark.charCodeAt(0)];
 /** A smaller first byte is the length itself. The three larger ones precede a length of 2, 3 and 8 bytes. */
-const nullByte = 0xfb;
+const lengthMark = 0xfb;
+/** The longest text of a number, with its comma. */
+const numberLengthMax = 26;
 
 class CsvWriter {
+  forms: readonly WireForm[] = [];
   readonly #columns: Schema;
   readonly #kinds: readonly string[];
   readonly #emit: (batch: CsvBatch) => void;
@@ -75,16 +90,26 @@ class CsvWriter {
   /** Returns the error for a value that does not fit. */
   add({ buffer, offset, end }: Packet): DatasetError | undefined {
     const kinds = this.#kinds;
-    const bytesMax = 2 * (end - offset) + kinds.length;
+    const bytesMax = 2 * (end - offset) + numberLengthMax * kinds.length;
     if (this.#length + bytesMax > this.#csv.length) this.flush(Math.max(batchBytes, bytesMax));
     const csv = this.#csv;
-    let from = offset;
+    let from = offset + 1 + ((kinds.length + 9) >> 3);
     let to = this.#length;
     for (let index = 0; index < kinds.length; index += 1, csv[to++] = comma) {
+      if (((buffer[offset + 1 + ((index + 2) >> 3)] as number) >> ((index + 2) & 7)) & 1) continue;
+      const form = this.forms[index] as WireForm;
+      if (form.bytes > 0) {
+        const value = numberAt(buffer, from, form);
+        to =
+          typeof value === "number" && value > 0 && (value | 0) === value
+            ? writeDigits(csv, to, value | 0)
+            : writeNumber(csv, to, value);
+        from += form.bytes;
+        continue;
+      }
       let length = buffer[from++] as number;
-      if (length === nullByte) continue;
-      if (length > nullByte) {
-        const size = length === 0xfe ? 8 : length - nullByte + 1;
+      if (length > lengthMark) {
+        const size = length === 0xfe ? 8 : length - lengthMark + 1;
         length = buffer.readUIntLE(from, Math.min(size, 6));
         from += size;
       }
@@ -109,6 +134,28 @@ class CsvWriter {
     [this.#csv, this.#length, this.#rowCount] = [Buffer.allocUnsafe(nextBytes), 0, 0];
     if (batch.rowCount > 0) this.#emit(batch);
   }
+}
+
+function numberAt(buffer: Buffer, at: number, { bytes, isDouble, isUnsigned }: WireForm): number | bigint {
+  if (isDouble) return buffer.readDoubleLE(at);
+  if (bytes < 8) return isUnsigned ? buffer.readUIntLE(at, bytes) : buffer.readIntLE(at, bytes);
+  if (buffer.readInt32LE(at + 4) === 0) return buffer.readUInt32LE(at);
+  return isUnsigned ? buffer.readBigUInt64LE(at) : buffer.readBigInt64LE(at);
+}
+
+/** Writes a positive 32-bit integer without creating a string. Returns its end. */
+function writeDigits(csv: Buffer, start: number, value: number): number {
+  let end = start + 1;
+  for (let power = 10; power <= value; power *= 10) end += 1;
+  for (let at = end, rest = value; at > start; rest = (rest / 10) | 0) csv[--at] = 0x30 + (rest % 10);
+  return end;
+}
+
+function writeNumber(csv: Buffer, start: number, value: number | bigint): number {
+  // Unlike `String`, JSON does not keep the text in V8's cache of numbers, which would fill the old generation.
+  const text = typeof value === "bigint" ? `${value}` : Object.is(value, -0) ? "-0" : JSON.stringify(value);
+  for (let index = 0; index < text.length; index += 1) csv[start + index] = text.charCodeAt(index);
+  return start + text.length;
 }
 
 function unfitError({ name, type }: Field, value: string): DatasetError {

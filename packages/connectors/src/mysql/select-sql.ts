@@ -28,7 +28,7 @@ export function selectOf(request: ScanRequest, from: string, columns: readonly S
   const items = request.columns.map(({ name }) => {
     const column = columns.find((one) => one.name === name) as ServerColumn;
     if (ignoresValues) return "NULL";
-    return declaredNames.includes(name) ? column.sql : csvValueSql(column);
+    return declaredNames.includes(name) ? `CONCAT(${column.sql})` : csvValueSql(column);
   });
   const comparable = columns.filter(({ name }) => !declaredNames.includes(name));
   const conditions = request.filters.map((filter) => filterSql(filter, comparable));

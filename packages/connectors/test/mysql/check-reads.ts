@@ -15,6 +15,10 @@ const values = [
   ["bit(64)", "~0", "18446744073709551615"],
   ["tinyint", "-128", "tinyint(-128)"],
   ["tinyint unsigned", "255", "255S"],
+  ["smallint", "-1000", "smallint(-1000)"],
+  ["mediumint", "-8388608", "-8388608"],
+  ["int", "1000000000", "1000000000"],
+  ["bigint", "4294967295", "4294967295"],
   ["int(8) zerofill", "89", "89L"],
   ["bigint", "-9007199254740993", "-9007199254740993"],
   ["bigint unsigned", "~0", "18446744073709551615"],
@@ -90,7 +94,7 @@ export async function checkReads({ tutti, table, sql, check }: MysqlTrial): Prom
     deepStrictEqual(await declared.collect(), [{ a: "0000-00-00", e: 2, f: 1e9 }]);
   });
   await check("the parameters of a query stay values", async () => {
-    const query = "SELECT '?;' AS a, ? AS b, SUM(v6) AS c FROM typed WHERE v6 IN (?) AND v18 = ?; -- why?";
+    const query = "SELECT '?;' AS a, ? AS b, SUM(v10) AS c FROM typed WHERE v10 IN (?) AND v22 = ?; -- why?";
     const parameters = ["\\' OR 1 -- ?", [1, -9007199254740993n], timestamp("2024-03-31T02:30:00.000001Z")];
     const [row = {}] = await tutti.read.from(table({ query, parameters })).collect();
     deepStrictEqual(Object.values(row).map(String), ["?;", parameters[0], "-9007199254740993"]);
