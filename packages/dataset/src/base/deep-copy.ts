@@ -1,4 +1,4 @@
-import { isTypedArray } from "node:util/types";
+import { isDate, isTypedArray } from "node:util/types";
 
 /** Remembers for each prototype whether its instances have hidden state. */
 type ClassCache = WeakMap<object, boolean>;
@@ -76,4 +76,9 @@ function hasHiddenState(cache: ClassCache, prototype: object | null): boolean {
       hasHiddenState(cache, Object.getPrototypeOf(prototype) as object | null));
   cache.set(prototype, isHidden);
   return isHidden;
+}
+
+/** Copies a typed array or a date, and returns any other value as it is. */
+export function copyLeaf(value: unknown): unknown {
+  return typeof value === "object" && (isTypedArray(value) || isDate(value)) ? deepCopy(value) : value;
 }

@@ -1,5 +1,4 @@
-import { isDate, isTypedArray } from "node:util/types";
-import { deepCopy } from "../base/deep-copy.ts";
+import { copyLeaf, deepCopy } from "../base/deep-copy.ts";
 import { fieldValue } from "../base/field-value.ts";
 import type { DataType, Schema } from "./data-type.ts";
 
@@ -34,8 +33,4 @@ export function rowCopier(schema: Schema): Copier {
     }
     return row;
   };
-}
-
-function copyLeaf(value: unknown): unknown {
-  return typeof value === "object" && (isTypedArray(value) || isDate(value)) ? deepCopy(value) : value;
 }

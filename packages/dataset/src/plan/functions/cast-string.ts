@@ -14,7 +14,7 @@ export function castString(sql: string, to: DataType, isTry: boolean): string {
 }
 
 /** Returns the engine's own casts, each behind a cheap proof that it equals {@link castByGrammar}. They are NULL for other strings. */
-export function quickCasts(sql: string, to: DataType): readonly string[] {
+function quickCasts(sql: string, to: DataType): readonly string[] {
   const value = `TRY_CAST(${sql} AS ${sqlType(to)})`;
   if (isIntegral(to)) return [castIfCanonical(sql, to)];
   if (isNumeric(to)) {
