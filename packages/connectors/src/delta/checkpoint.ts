@@ -1,6 +1,7 @@
-import { createContext, DatasetError, expr, struct, t, type Context, type DataFrame, type Type } from "@tutti/dataset";
+import { DatasetError, expr, struct, t, type Context, type DataFrame, type Type } from "@tutti/dataset";
 import { storage } from "@tutti/dataset/tables";
 import { warnLate } from "@tutti/stdx";
+import { withContext } from "../shared/with-context.ts";
 import { messageOf } from "../shared/with-retries.ts";
 import type { Action } from "./actions.ts";
 import {
@@ -69,15 +70,6 @@ type Kind = Exclude<keyof Action, "cdc" | "commitInfo">;
 
 export function classicName(version: number): string {
   return `${versionName(version)}.checkpoint.parquet`;
-}
-
-async function withContext<T>(use: (tutti: Context) => Promise<T>): Promise<T> {
-  const tutti = createContext({ sqlDialect: "duckdb" });
-  try {
-    return await use(tutti);
-  } finally {
-    await tutti.close();
-  }
 }
 
 function frameOf(tutti: Context, paths: readonly string[]): DataFrame {

@@ -2,13 +2,14 @@ import path from "node:path";
 import type { TableSink, TableSource } from "@tutti/dataset";
 import { showValue } from "@tutti/stdx";
 import { invalidArgument } from "../shared/check-store-options.ts";
+import { timeMsOf } from "../shared/time-ms-of.ts";
 import { beginWrite } from "./begin-write.ts";
 import { createDeltaLog } from "./delta-log.ts";
 import { readDetail, type DeltaDetail } from "./detail.ts";
 import { readHistory, type DeltaHistoryEntry, type DeltaHistoryOptions } from "./history.ts";
 import { openTable } from "./open-table.ts";
 import { createOperations, type DeltaOperations } from "./delta-operations.ts";
-import { checkDeltaOptions, checkLatest, timeMsOf, warnOfStreamOptions, type DeltaOptions } from "./delta-options.ts";
+import { checkDeltaOptions, checkLatest, warnOfStreamOptions, type DeltaOptions } from "./delta-options.ts";
 import { describeToSpark } from "./spark/describe-to-spark.ts";
 import { keptBatches, warnOfRestore, type KeptBatches } from "./stream-batches.ts";
 import { DeltaStream } from "./table-stream.ts";
@@ -39,7 +40,7 @@ export function deltaTable(directory: string, options: DeltaOptions = {}): Delta
     throw invalidArgument(`deltaTable: the directory must be a non-empty string, got ${showValue(directory)}`);
   checkDeltaOptions(options);
   const { version, timestamp } = options;
-  const timeMs = timestamp === undefined ? undefined : timeMsOf(timestamp);
+  const timeMs = timestamp === undefined ? undefined : timeMsOf(timestamp, "deltaTable");
   // Workers have other working directories.
   const root = /^[a-z][a-z\d+.-]+:\//i.test(directory) ? directory.replace(/\/+$/, "") : path.resolve(directory);
   const log = createDeltaLog(root);

@@ -3,7 +3,7 @@ import { storage } from "@tutti/dataset/tables";
 import type { AddFile, Metadata } from "./actions.ts";
 import { fileOfVector } from "./deletion-vector.ts";
 import { notATable } from "./delta-log.ts";
-import { timeMsOf } from "./delta-options.ts";
+import { timeMsOf } from "../shared/time-ms-of.ts";
 import { commitTimeMs, mapRequests, pathOfUri, type TableAccess } from "./log-files.ts";
 import { versionAt } from "./open-table.ts";
 import type { DeltaRestoreMetrics, DeltaRestoreOptions } from "./operation-options.ts";

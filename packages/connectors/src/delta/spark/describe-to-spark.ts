@@ -2,10 +2,11 @@ import { DatasetError, type Schema, type SparkCluster, type SparkTable, type Wri
 import { quoted } from "../../shared/quoted.ts";
 import { findByName } from "../../shared/find-by-name.ts";
 import { failureSql, notOnSpark } from "../../shared/spark-errors.ts";
+import { timeMsOf } from "../../shared/time-ms-of.ts";
 import { foreignFiles } from "../begin-write.ts";
 import { conflict, identityOf, retryConflicts, tableExists } from "../conflicts.ts";
 import { notATable } from "../delta-log.ts";
-import { checkLatest, checkMode, timeMsOf, warnOfStreamOptions, type DeltaOptions } from "../delta-options.ts";
+import { checkLatest, checkMode, warnOfStreamOptions, type DeltaOptions } from "../delta-options.ts";
 import { layoutOf } from "../file-write.ts";
 import { repeatedKeyMessage, upsertPlan } from "../upsert.ts";
 import { keptMetadata, newMetadata } from "../write-metadata.ts";
@@ -36,7 +37,8 @@ export function describeToSpark(root: string, options: DeltaOptions): SparkTable
       const schemaAt = async (versionAsOf: number | undefined): Promise<Schema> =>
         (await findSchema(sourceOf(root, { versionAsOf }), cluster)) ?? Promise.reject(notATable(root));
       const latest = await schemaAt(undefined);
-      const versionAsOf = timestamp === undefined ? version : await versionAtTime(root, cluster, timeMsOf(timestamp));
+      const versionAsOf =
+        timestamp === undefined ? version : await versionAtTime(root, cluster, timeMsOf(timestamp, "deltaTable"));
       if (versionAsOf !== undefined)
         return { schema: await schemaAt(versionAsOf), scan: () => sourceOf(root, { versionAsOf }) };
       if (query?.isRetained !== true) return { schema: latest, scan: () => sourceOf(root) };

@@ -3,7 +3,7 @@ import type { Row } from "@tutti/dataset";
 import { sparkStringText } from "@tutti/dataset/tables";
 import { invalidArgument } from "../../shared/check-store-options.ts";
 import { notOnSpark } from "../../shared/spark-errors.ts";
-import { timeMsOf } from "../delta-options.ts";
+import { timeMsOf } from "../../shared/time-ms-of.ts";
 import type {
   DeltaCommit,
   DeltaOptimizeMetrics,
