@@ -12,7 +12,9 @@ export function fetchFromPypi(title: string, requirements: readonly string[]): s
   const pythonIn = (directory: string): string => path.join(directory, "bin/python");
   const fill = (directory: string): void => {
     runTool(["python3", "-m", "venv", directory]);
-    runTool([pythonIn(directory), "-m", "pip", "install", "--quiet", ...requirements], { timeout: installMsMax });
+    runTool([pythonIn(directory), "-m", "pip", "install", "--quiet", "--no-compile", ...requirements], {
+      timeout: installMsMax,
+    });
   };
   return pythonIn(cachedDirectory(title, { contents: requirements.join("\n"), fill }));
 }
