@@ -57,6 +57,7 @@ export const packageGuides = [
     items: [
       page("Tables and databases", "tables"),
       page("Delta Lake", "delta"),
+      page("Iceberg", "iceberg"),
       page("PostgreSQL", "postgres"),
       page("From Kafka to PostgreSQL", "kafka-to-postgres"),
     ],

@@ -173,7 +173,7 @@ const dataset: readonly TopicGroup[] = [
 
 const connectors: readonly TopicGroup[] = [
   entries("Databases", ["PostgreSQL", "postgres"], ["Cassandra", "cassandra"], ["HBase", "hbase"]),
-  entries("Tables in files", ["Delta Lake", "delta"], ["Hive", "hive"]),
+  entries("Tables in files", ["Delta Lake", "delta"], ["Iceberg", "iceberg"], ["Hive", "hive"]),
 ];
 
 const consensus: readonly TopicGroup[] = [

@@ -138,6 +138,15 @@ export const suites: readonly Suite[] = [
   },
   {
     kind: "interop",
+    name: "iceberg",
+    about: "Iceberg tables that pyiceberg and Spark have written, by their files and through Apache's REST catalog",
+    program: "packages/connectors/test/iceberg/main.ts",
+    tools: [...java, "micromamba", "venv"],
+    sample: "--only files",
+    nightly: "",
+  },
+  {
+    kind: "interop",
     name: "hive",
     about: "Parquet and text tables of a real Hive metastore, which Python's client has created",
     program: "packages/connectors/test/hive/main.ts",

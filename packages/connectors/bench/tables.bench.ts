@@ -12,6 +12,7 @@ import { startPostgres, type TestPostgres } from "../test/postgres/start-postgre
 import { aggregate } from "./aggregate.ts";
 import { startJudge } from "../test/delta/start-judge.ts";
 import { commitCase, mergeCase } from "./delta-writes.ts";
+import { icebergCase } from "./iceberg-case.ts";
 
 const run = promisify(execFile);
 const rowCount = 5_000_000;
@@ -32,6 +33,7 @@ export const benchmark: Benchmark = {
         ...[[], ["town"]].map((names) => deltaCase(tutti, directory, names)),
         mergeCase(tutti, judge.python, directory),
         commitCase(tutti, directory),
+        ...[false, true].map((isPartitioned) => icebergCase(tutti, directory, isPartitioned)),
       ],
       async close() {
         judge.close();

@@ -18,7 +18,13 @@ export function checkReadable(name: string, { properties, partitionColumns, isVi
       `${name} is a Delta table; read it with deltaTable(${JSON.stringify(directory)})`,
     );
   }
-  if (property("table_type") === "iceberg") throw unsupported(name, "is an Iceberg table");
+  if (property("table_type") === "iceberg") {
+    const path = JSON.stringify(properties.get("metadata_location") ?? storage.location);
+    throw new DatasetError(
+      "unreadable",
+      `${name} is an Iceberg table; read its present version with icebergTable({ path: ${path} }), or use connectSpark`,
+    );
+  }
   if (property("transactional") === "true") throw unsupported(name, "is a transactional table");
   if (properties.has("storage_handler"))
     throw unsupported(name, `has the storage handler ${properties.get("storage_handler")}`);

@@ -1,5 +1,5 @@
-"""Runs statements with deltalake for the suite. Each line of the input is a program in JSON, and gets its variable `result` as a line."""
-import datetime, decimal, glob, json, os, struct, sys, traceback, uuid, zlib
+"""Functions on deltalake for the programs of the suite."""
+import datetime, decimal, glob, json, os, struct, sys, uuid, zlib
 import pyarrow as pa
 import pyarrow.parquet as pq
 from deltalake import DeltaTable, QueryBuilder, write_deltalake
@@ -64,13 +64,3 @@ def deletion_vector(path, rows, kind):
     with open(file, "wb") as out:
         out.write(b"\x01" + struct.pack(">I", len(data)) + data + struct.pack(">I", zlib.crc32(data)))
     return {**vector, "offset": 1, "pathOrInlineDv": "ab" + z85(name.bytes) if kind == "u" else f"file://{file}"}
-
-
-for request in sys.stdin:
-    program, variables = json.loads(request)
-    globals().update(variables, result=None)
-    try:
-        exec(program, globals())
-        print(json.dumps({"result": result}, default=str), flush=True)
-    except BaseException:
-        print(json.dumps({"error": traceback.format_exc()}), flush=True)

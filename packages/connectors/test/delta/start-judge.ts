@@ -17,9 +17,11 @@ export interface DeltaTrial {
   readonly newPath: () => string;
 }
 
-export function startJudge(): { readonly python: Judge; readonly processId: number; readonly close: () => void } {
-  const interpreter = deltalakePython();
-  const child = spawn(interpreter, [path.join(import.meta.dirname, "judge.py")], {
+export function startJudge(
+  interpreter: string = deltalakePython(),
+  functions: string = path.join(import.meta.dirname, "judge.py"),
+): { readonly python: Judge; readonly processId: number; readonly close: () => void } {
+  const child = spawn(interpreter, [path.join(import.meta.dirname, "../interop/run_programs.py"), functions], {
     stdio: ["pipe", "pipe", "inherit"],
   });
   const lines = createInterface(child.stdout)[Symbol.asyncIterator]();

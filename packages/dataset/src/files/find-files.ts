@@ -194,8 +194,11 @@ async function checkLogs({ files, table, uncommitted }: Selection, root: Locatio
   if (!files.some(({ name }) => isTableData(name))) return;
   const found = table === undefined ? await findTableAbove(root) : { ...table, directory: nameOf(table.directory) };
   if (found === undefined) return;
-  const reader =
-    found.format === "Delta Lake" ? "read.from(deltaTable(path)) of @tutti/connectors/delta" : "connectSpark";
+  const reader = {
+    "Delta Lake": "read.from(deltaTable(path)) of @tutti/connectors/delta",
+    Iceberg: "read.from(icebergTable(options)) of @tutti/connectors/iceberg",
+    Hudi: "connectSpark",
+  }[found.format];
   const what = `${found.format} tables are not supported as plain files, which may contain deleted and outdated rows; use ${reader}`;
   throw new DatasetError(
     "unreadable",

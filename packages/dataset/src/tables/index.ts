@@ -25,6 +25,7 @@ export {
   type ContractStore,
   type ContractTable,
 } from "./contract-table.ts";
+export { avroRecords } from "./avro-records.ts";
 export { isOnSpark } from "./is-on-spark.ts";
 export { sinkContract, type SinkContractStore } from "./sink-contract.ts";
 export { sourceContract } from "./source-contract.ts";

@@ -8,6 +8,7 @@ import {
   isSameType,
   timestampType,
   type DataType,
+  type Field,
   type Schema,
 } from "../../plan/data-type.ts";
 import { sqlType } from "../../plan/functions/sql-type.ts";
@@ -22,6 +23,8 @@ export interface StoredRules {
   readonly isDeclared: boolean;
   /** Returns the position of a field among the stored ones. -1: it is NULL. */
   readonly indexIn: (stored: readonly StoredNode[], path: readonly string[], wanted: Schema) => number;
+  /** Returns SQL that replaces this NULL. undefined: the field has no default. */
+  readonly valueIfAbsent?: (field: Field, path: readonly string[]) => string | undefined;
   /** Converts a value whose type differs. Throws `schema-mismatch` if that is not allowed. */
   readonly cast: (
     sql: string,
@@ -67,11 +70,13 @@ export function convertFields(
   { parts, sqlOf }: { readonly parts: readonly StoredNode[]; readonly sqlOf: (index: number) => string },
   { rules, path: above }: Omit<Target, "to">,
 ): readonly string[] {
-  return fields.map(({ name, type: to }) => {
+  return fields.map((field) => {
+    const { name, type: to } = field;
     const path = [...above, name];
     const index = rules.indexIn(parts, path, fields);
     const part = parts[index];
-    return part === undefined ? `CAST(NULL AS ${sqlType(to)})` : convertStored(sqlOf(index), part, { to, rules, path });
+    if (part === undefined) return rules.valueIfAbsent?.(field, path) ?? `CAST(NULL AS ${sqlType(to)})`;
+    return convertStored(sqlOf(index), part, { to, rules, path });
   });
 }
 

@@ -1,10 +1,10 @@
 import type { TableFile } from "../../frame/tables/table-source.ts";
-import type { Field } from "../../plan/data-type.ts";
+import type { Field, Schema } from "../../plan/data-type.ts";
 import { sqlName, sqlText, sqlType } from "../../plan/functions/sql-type.ts";
 import { enginePartitions } from "../scan/partition-select.ts";
-import { valueOfString } from "./file-layouts.ts";
+import { valueOfString, type FileLayout } from "./file-layouts.ts";
 
-type FileWithConstants = Pick<TableFile, "constants"> & { readonly source: string };
+type FileWithConstants = Pick<TableFile, "constants" | "partitionValueOf"> & { readonly source: string };
 
 /** The constant columns of the files of one table function. */
 export interface ConstantColumns {
@@ -35,6 +35,30 @@ export function constantColumns(files: readonly FileWithConstants[], storedNames
       return isPlain ? value : valueOfString(value, field, false);
     },
   };
+}
+
+/**
+ * Returns SQL for the stored columns that the engine can take from the names of directories, which is faster than decoding them. The engine
+ * replaces every stored column that a directory names, so the result is empty unless that is right for all columns that are read.
+ */
+export function replacedColumns(
+  files: readonly FileWithConstants[],
+  columns: Schema,
+  layout: FileLayout,
+): ReadonlyMap<string, string> {
+  const replaced = new Map<string, string>();
+  const directories = files[0]?.partitionValueOf && directoryValues(files, []);
+  const lowerNames = layout.storedNames.map((name) => name.toLowerCase());
+  for (const field of directories === undefined ? [] : columns) {
+    const key = layout.storedNameOf(field)?.toLowerCase() ?? "";
+    if (directories?.[0]?.has(key) !== true) continue;
+    const isAlike =
+      ["string", "int", "long", "date"].includes(field.type.kind) &&
+      files.every((file, index) => file.partitionValueOf?.(field.name) === directories[index]?.get(key));
+    if (!isAlike) return new Map();
+    replaced.set(field.name, valueOfString(`s${lowerNames.indexOf(key)}`, field, false));
+  }
+  return replaced;
 }
 
 /** Returns the values that the engine finds in the path of each file. undefined: it might find others, or their names collide. */

@@ -32,10 +32,15 @@ export function parquetLayout(
   }: { readonly positionColumn: string | undefined; readonly storedAs: FileScan["storedAs"]; readonly file: string },
 ): FileLayout {
   const indexIn: StoredRules["indexIn"] = (fields, path) => {
-    const { name = path.at(-1), fieldId } = storedAs?.(path) ?? {};
-    return indexOfStored(fields, fieldId !== undefined && namesById.size > 0 ? namesById.get(fieldId) : name);
+    const { name = path.at(-1), fieldId, chooseName } = storedAs?.(path) ?? {};
+    if (fieldId !== undefined && namesById.size > 0) return indexOfStored(fields, namesById.get(fieldId));
+    return indexOfStored(fields, chooseName === undefined ? name : chooseName(fields.map((field) => field.name)));
   };
-  const rules = { ...wideningRules(file), isDeclared: true, indexIn };
+  const valueIfAbsent: StoredRules["valueIfAbsent"] = (field, path) => {
+    const text = storedAs?.(path)?.defaultValue?.();
+    return text === undefined ? undefined : valueOfString(sqlText(text), field, false);
+  };
+  const rules = { ...wideningRules(file), isDeclared: true, indexIn, valueIfAbsent };
   // The aliases keep a stored column from hiding a virtual column of the same name.
   const aliases = stored.map((_, index) => `s${index}`).join(", ");
   return {

@@ -11,7 +11,7 @@ import { parquetFooters } from "../scan/parquet-footers.ts";
 import { bytesForTask, fetchColumns, fetchFooters } from "../scan/remote-parquet.ts";
 import { compressedSources, fetchSources, type FoundScan, type ScanFile } from "../scan/scan-format.ts";
 import { unionAll } from "../scan/union-all.ts";
-import { constantColumns } from "./constant-columns.ts";
+import { constantColumns, replacedColumns } from "./constant-columns.ts";
 import { delimitedLayout, parquetLayout, type FileLayout } from "./file-layouts.ts";
 import { checkLineEnds } from "./line-ends.ts";
 
@@ -100,7 +100,7 @@ async function lookAt(file: TableFile, { remoteCopies, signal }: TableFileTools)
 async function withLayouts(
   listed: readonly ListedFile[],
   { storedAs, positionColumn }: FileScan,
-  { engine, signal }: TableFileTools,
+  { columns, engine, signal }: TableFileTools,
 ): Promise<readonly OpenedFile[]> {
   const parquet = listed.filter(isParquetFile);
   await fetchFooters(parquet, signal);
@@ -117,7 +117,12 @@ async function withLayouts(
         ? parquetLayout(form, { storedAs, positionColumn, file: file.path })
         : delimitedLayout(form));
     layouts.set(key, layout);
-    return { ...file, layout };
+    if (file.partitionValueOf === undefined) return { ...file, layout };
+    const absent = columns.flatMap((field) => {
+      const text = layout.storedNameOf(field) === undefined ? file.partitionValueOf?.(field.name) : undefined;
+      return text === undefined ? [] : [[field.name, text] as const];
+    });
+    return { ...file, layout, constants: { ...Object.fromEntries(absent), ...file.constants } };
   });
 }
 
@@ -135,9 +140,12 @@ function constantNames({ constants = {} }: OpenedFile): string {
 
 function selectOf(files: readonly OpenedFile[], columns: Schema): string {
   const [{ layout, constants = {} }] = files as readonly [OpenedFile];
-  const { usesDirectories, valueOf } = constantColumns(files, layout.storedNames);
+  const { usesDirectories: addsColumns, valueOf } = constantColumns(files, layout.storedNames);
+  const replaced = replacedColumns(files, columns, layout);
+  const usesDirectories = addsColumns || replaced.size > 0;
   const values = columns.map(
-    (field, index) => `${Object.hasOwn(constants, field.name) ? valueOf(field) : layout.valueOf(field)} AS v${index}`,
+    (field, index) =>
+      `${Object.hasOwn(constants, field.name) ? valueOf(field) : (replaced.get(field.name) ?? layout.valueOf(field))} AS v${index}`,
   );
   const rowNumber = layout.isParquet ? "file_row_number" : "0 AS file_row_number";
   const relation = layout.relationOf(

@@ -176,6 +176,10 @@ export interface StoredName {
   readonly name: string;
   /** Parquet's field id. undefined: the name decides. */
   readonly fieldId?: number | undefined;
+  /** Replaces `name` in files without ids: chooses among the stored names. undefined: the file lacks the field. @internal */
+  readonly chooseName?: (stored: readonly string[]) => string | undefined;
+  /** Returns the value in files that lack the field, spelled as a constant of a file. @internal */
+  readonly defaultValue?: (() => string) | undefined;
 }
 
 /** A data file of a table. */
@@ -186,6 +190,8 @@ export interface TableFile {
   readonly format?: "parquet" | DelimitedFormat;
   /** Columns that have one value in the whole file, such as partition columns. The strings are cast as by `CAST` of Spark SQL. */
   readonly constants?: Readonly<Record<string, string | null>>;
+  /** Returns the constant of a column that the Parquet file may store, too. undefined: its values may vary. @internal */
+  readonly partitionValueOf?: (column: string) => string | null | undefined;
   /** The positions of rows that do not count, from 0 and in ascending order. Only for Parquet. */
   readonly deletedRows?: ArrayLike<number> | undefined;
 }

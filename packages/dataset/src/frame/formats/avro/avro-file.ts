@@ -1,12 +1,13 @@
 // Avro's object container, read by position: a scan needs only the header for its columns, and must reject a truncated block.
 import { randomBytes } from "node:crypto";
 import { crc32, deflateRawSync, inflateRawSync, zstdCompressSync, zstdDecompressSync } from "node:zlib";
+import type { Type as WireType } from "avsc";
 import { objectBuilder } from "../../../base/object-builder.ts";
 import { otherFormatError } from "../../../formats/file-signature.ts";
 import { legacyZoneOf } from "../../../formats/legacy-calendar.ts";
 import { allowingNull, fieldsOf } from "../../../plan/data-type.ts";
 import { inBatches, type FormatFile, type RowFormat } from "../row-format.ts";
-import { avroCodec, loadAvro } from "./avro-codec.ts";
+import { avroCodec, loadAvro, type AvroCodec } from "./avro-codec.ts";
 import { avroSchemaOf, type AvroSchema } from "./avro-scalars.ts";
 import snappy from "snappyjs";
 
@@ -49,39 +50,18 @@ const damaged = (): Error => new Error("the Avro file is truncated or damaged; w
 export const avroFormat: RowFormat = {
   async open(file) {
     const compile = await loadAvro();
-    const header = await readHeader(file);
-    const stored = avroCodec(header.schema);
+    const header = await readHeader(file, compile(metadataType));
+    const schema = JSON.parse(header.schemaText) as AvroSchema;
+    const stored = avroCodec(schema);
     // Values that are no records are one column.
     const codec =
       stored.fields === undefined || stored.isNullable
-        ? avroCodec({ type: "record", fields: [{ name: "value", type: header.schema }] })
+        ? avroCodec({ type: "record", fields: [{ name: "value", type: schema }] })
         : stored;
     return {
       schema: allowingNull(fieldsOf(codec.type)),
       legacyZone: header.legacyZone,
-      async *read({ reader, bytes }) {
-        const [wire, long] = [compile(codec.wire), compile("long")];
-        for (let at = header.end; at < bytes;) {
-          const head = await reader.read(at, 20);
-          const count = long.decode(head, 0);
-          const size = long.decode(head, Math.max(0, count.offset));
-          const length = Number(size.value) + syncBytes;
-          if (count.offset < 0 || !(length >= syncBytes && at + size.offset + length <= bytes)) throw damaged();
-          const block = await reader.read(at + size.offset, length);
-          if (!block.subarray(-syncBytes).equals(header.sync)) throw damaged();
-          const content = header.compression.decompress(block.subarray(0, -syncBytes));
-          let [rows, position] = [[] as object[], 0];
-          for (let left = Number(count.value); left > 0; left -= 1) {
-            const { value, offset } = wire.decode(content, position) as { value: unknown; offset: number };
-            if ((position = offset) < 0) throw damaged();
-            if (rows.push(codec.decode(value) as object) < 4096 && left > 1) continue;
-            yield rows;
-            rows = [];
-          }
-          if (position !== content.length) throw damaged();
-          at += size.offset + length;
-        }
-      },
+      read: (same) => readBlocks(same, header, { codec, wire: compile(codec.wire), long: compile("long") }),
     };
   },
   async *write({ schema, batches }, { compression = "snappy" }) {
@@ -107,16 +87,70 @@ export const avroFormat: RowFormat = {
   },
 };
 
+interface Decoder {
+  readonly codec: AvroCodec;
+  readonly wire: WireType;
+  readonly long: WireType;
+}
+
+async function* readBlocks(
+  { reader, bytes }: FormatFile,
+  header: Header,
+  { codec, wire, long }: Decoder,
+): AsyncGenerator<readonly object[]> {
+  for (let at = header.end; at < bytes;) {
+    const head = await reader.read(at, 20);
+    const count = long.decode(head, 0);
+    const size = long.decode(head, Math.max(0, count.offset));
+    const length = Number(size.value) + syncBytes;
+    if (count.offset < 0 || !(length >= syncBytes && at + size.offset + length <= bytes)) throw damaged();
+    const block = await reader.read(at + size.offset, length);
+    if (!block.subarray(-syncBytes).equals(header.sync)) throw damaged();
+    const content = header.compression.decompress(block.subarray(0, -syncBytes));
+    let [rows, position] = [[] as object[], 0];
+    for (let left = Number(count.value); left > 0; left -= 1) {
+      const { value, offset } = wire.decode(content, position) as { value: unknown; offset: number };
+      if ((position = offset) < 0) throw damaged();
+      if (rows.push(codec.decode(value) as object) < 4096 && left > 1) continue;
+      yield rows;
+      rows = [];
+    }
+    if (position !== content.length) throw damaged();
+    at += size.offset + length;
+  }
+}
+
+/** By the text of a schema. Compiling it takes longer than decoding a small file. */
+const plainDecoders = new Map<string, Decoder>();
+const plainDecodersMax = 64;
+let headerType: WireType | undefined;
+
+/** Returns the records of a file in memory, without applying logical types. */
+export async function* plainRecords(name: string, content: Buffer): AsyncGenerator<readonly object[]> {
+  const read = (at: number, length: number): Promise<Buffer> => Promise.resolve(content.subarray(at, at + length));
+  const file = { name, bytes: content.length, reader: { read, close: () => Promise.resolve() }, signal: undefined };
+  const header = await readHeader(file, (headerType ??= (await loadAvro())(metadataType)));
+  const compile = plainDecoders.has(header.schemaText) ? undefined : await loadAvro();
+  // Another file may have compiled the schema meanwhile.
+  if (compile !== undefined && !plainDecoders.has(header.schemaText)) {
+    const codec = avroCodec(
+      JSON.parse(header.schemaText, (key, value: unknown) => (key === "logicalType" ? undefined : value)) as AvroSchema,
+    );
+    if (plainDecoders.size >= plainDecodersMax) plainDecoders.clear();
+    plainDecoders.set(header.schemaText, { codec, wire: compile(codec.wire), long: compile("long") });
+  }
+  yield* readBlocks(file, header, plainDecoders.get(header.schemaText) as Decoder);
+}
+
 interface Header {
-  readonly schema: AvroSchema;
+  readonly schemaText: string;
   readonly compression: Compression;
   readonly legacyZone: string | undefined;
   readonly sync: Buffer;
   readonly end: number;
 }
 
-async function readHeader({ name, reader, bytes }: FormatFile): Promise<Header> {
-  const type = (await loadAvro())(metadataType);
+async function readHeader({ name, reader, bytes }: FormatFile, type: WireType): Promise<Header> {
   for (let length = 64 * 1024; ; length *= 16) {
     const start = await reader.read(0, Math.min(length, bytes));
     if (!start.subarray(0, magic.length).equals(magic))
@@ -134,7 +168,7 @@ async function readHeader({ name, reader, bytes }: FormatFile): Promise<Header> 
       );
     const end = offset + syncBytes;
     return {
-      schema: JSON.parse(keys["avro.schema"] ?? "") as AvroSchema,
+      schemaText: keys["avro.schema"] ?? "",
       compression,
       legacyZone: legacyZoneOf(keys, false),
       sync: Buffer.from(start.subarray(offset, end)),

@@ -1,0 +1,87 @@
+import { DatasetError, struct, t } from "@tutti/dataset";
+import { inParallel } from "@tutti/stdx";
+import { readDeletionBitmap } from "../shared/deletion-bitmap.ts";
+import { withContext } from "../shared/with-context.ts";
+import type { LiveFile } from "./manifests.ts";
+import { integerOf } from "./stored-values.ts";
+import { specOf, unsupported, type IcebergVersion } from "./table-metadata.ts";
+
+interface Deletes {
+  readonly version: IcebergVersion;
+  readonly deletes: readonly LiveFile[];
+  readonly signal: AbortSignal | undefined;
+}
+
+const wholeTable = "";
+
+/** Returns the positions of the deleted rows of each data file, ascending. */
+export async function deletedRows(
+  files: readonly LiveFile[],
+  { version, deletes, signal }: Deletes,
+): Promise<readonly (readonly number[])[]> {
+  if (deletes.length === 0) return [];
+  const byScope = Map.groupBy(deletes, (one) => {
+    if (one.kind === "positions") return one.target ?? partitionKey(one);
+    return specOf(version, one.specId).every(({ transform }) => transform === "void") ? wholeTable : partitionKey(one);
+  });
+  const plans = files.map((file) => {
+    const all = [file.path, partitionKey(file), wholeTable]
+      .flatMap((scope) => byScope.get(scope) ?? [])
+      .filter(({ kind, sequence }) => (kind === "equality" ? sequence > file.sequence : sequence >= file.sequence));
+    if (all.some(({ kind }) => kind === "equality"))
+      throw unsupported(
+        version.name,
+        "equality deletes",
+        "apply them with Spark's procedure rewrite_data_files, or read it with spark.table of connectSpark",
+      );
+    // A vector includes all earlier position deletes of its file.
+    const [vector, second] = all.filter(({ format }) => format === "PUFFIN");
+    if (second !== undefined)
+      throw new DatasetError("unreadable", `${version.name} is damaged: ${file.path} has two deletion vectors`);
+    return { file, vector, lists: vector === undefined ? all : [] };
+  });
+  const positions = await readPositions({
+    version,
+    deletes: [...new Set(plans.flatMap(({ lists }) => lists))],
+    signal,
+  });
+  return await inParallel(plans, async ({ file, vector, lists }) => {
+    if (vector !== undefined)
+      return await readDeletionBitmap(vector.path, { ...vector.range, cardinality: vector.rowCount, signal });
+    const rows = lists.flatMap((list) => positions.get(`${list.path}\0${file.path}`) ?? []);
+    return rows.sort((left, right) => left - right).filter((row, index) => row !== rows[index - 1]);
+  });
+}
+
+/** Equal values have equal keys even if their type was widened in between. */
+function partitionKey({ specId, partition }: LiveFile): string {
+  return JSON.stringify([
+    specId,
+    partition.map((one) => (one === null ? null : String(Buffer.isBuffer(one) ? integerOf(one) : one))),
+  ]);
+}
+
+/** Reads files of position deletes in one query. A key has the paths of the delete file and of the data file. */
+async function readPositions({ version, deletes, signal }: Deletes): Promise<ReadonlyMap<string, readonly number[]>> {
+  const positions = new Map<string, readonly number[]>();
+  if (deletes.length === 0) return positions;
+  checkParquet(version.name, deletes);
+  const schema = struct({ part: t.int, file_path: t.string, pos: t.long });
+  const files = deletes.map(({ path }, index) => ({ path, constants: { part: String(index) } }));
+  await withContext(async (tutti) => {
+    const frame = tutti.read.from({ name: version.name, open: () => ({ schema, scan: () => ({ files }) }) });
+    const groups = tutti.sparkSql`select part, file_path, collect_list(double(pos)) as positions from ${frame} group by part, file_path`;
+    for await (const row of groups.toLocalIterator(signal && { signal }))
+      positions.set(
+        `${files[row["part"] as number]?.path}\0${row["file_path"] as string}`,
+        row["positions"] as readonly number[],
+      );
+  });
+  return positions;
+}
+
+export function checkParquet(table: string, files: readonly LiveFile[]): void {
+  const other = files.find(({ format }) => format !== "PARQUET");
+  if (other !== undefined)
+    throw unsupported(table, `${other.kind === "data" ? "data" : "delete"} files in ${other.format}`);
+}

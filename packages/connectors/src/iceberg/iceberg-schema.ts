@@ -1,0 +1,104 @@
+import { DatasetError, type DataType, type Schema, type StoredName } from "@tutti/dataset";
+import { parseType } from "@tutti/dataset/tables";
+import { warnOnce } from "@tutti/stdx";
+import { defaultText } from "./stored-values.ts";
+import { unsupported, type IcebergField, type IcebergType, type IcebergVersion } from "./table-metadata.ts";
+
+const renamedTypes: Readonly<Record<string, DataType>> = {
+  unknown: { kind: "null" },
+  time: { kind: "string" },
+  uuid: { kind: "string" },
+  timestamp: { kind: "timestampNtz" },
+  timestamp_ns: { kind: "timestampNtz" },
+  timestamptz: { kind: "timestamp" },
+  timestamptz_ns: { kind: "timestamp" },
+};
+
+/** undefined: frames lack the type. */
+function primitiveOf(type: string): DataType | undefined {
+  if (/^(boolean|int|long|float|double|date|string|binary|decimal\(.*)$/.test(type)) return parseType(type);
+  return type.startsWith("fixed[") ? { kind: "binary" } : renamedTypes[type];
+}
+
+/** An unsupported type counts as a string, so that it fails only the queries that read it. */
+export function dataTypeOf(type: IcebergType): DataType {
+  if (typeof type === "string") return primitiveOf(type) ?? { kind: "string" };
+  if (type.type === "struct") return { kind: "struct", fields: columnsOf(type.fields) };
+  if (type.type === "list")
+    return { kind: "array", element: dataTypeOf(type.element), containsNull: !type["element-required"] };
+  return {
+    kind: "map",
+    key: dataTypeOf(type.key),
+    value: dataTypeOf(type.value),
+    valueContainsNull: !type["value-required"],
+  };
+}
+
+export function columnsOf(fields: readonly IcebergField[]): Schema {
+  return fields.map(({ name, type, required }) => ({ name, type: dataTypeOf(type), nullable: !required }));
+}
+
+type Part = IcebergField | Pick<IcebergField, "name" | "type">;
+
+/** Returns the parts of a type, with the names that the paths of `FileScan.storedAs` have. */
+function partsOf(type: IcebergType): readonly Part[] {
+  if (typeof type === "string") return [];
+  if (type.type === "struct") return type.fields;
+  return type.type === "list"
+    ? [{ name: "element", type: type.element }]
+    : (["key", "value"] as const).map((name) => ({ name, type: type[name] }));
+}
+
+/** Throws or warns if a frame cannot hold the values of a column. */
+export function checkColumn(table: string, { name, type }: Part): void {
+  for (const part of partsOf(type)) checkColumn(table, { name, type: part.type });
+  if (typeof type !== "string") return;
+  const column = `column ${JSON.stringify(name)} of ${table}`;
+  if (primitiveOf(type) === undefined)
+    throw new DatasetError(
+      "unsupported-type",
+      `${column} has the type ${type}, which icebergTable does not support; drop it, or use spark.table of connectSpark`,
+    );
+  if (type.endsWith("_ns")) warnOnce("TUTTI_CHANGED_DATA", `${column}: nanoseconds are truncated to microseconds`);
+}
+
+/** The names of a field in imported files, which have no ids. */
+interface NameMapping {
+  readonly "field-id"?: number;
+  readonly names: readonly string[];
+  readonly fields?: readonly NameMapping[] | null;
+}
+
+const mappingProperty = "schema.name-mapping.default";
+
+export function storedAsOf({
+  name: table,
+  fields,
+  metadata,
+}: IcebergVersion): (path: readonly string[]) => StoredName | undefined {
+  const mapping = metadata.properties?.[mappingProperty];
+  const flatten = (one: NameMapping): readonly NameMapping[] => [one, ...(one.fields ?? []).flatMap(flatten)];
+  const mapped = (JSON.parse(mapping ?? "[]") as readonly NameMapping[]).flatMap(flatten);
+  const namesById = new Map(mapped.map((one) => [one["field-id"], one.names]));
+  return (path) => {
+    const root: Part = { name: "", type: { type: "struct", fields } };
+    const field = path.reduce<Part | undefined>(
+      (above, name) => above && partsOf(above.type).find((part) => part.name === name),
+      root,
+    );
+    if (field === undefined || !("id" in field)) return undefined;
+    return {
+      name: field.name,
+      fieldId: field.id,
+      defaultValue: field["initial-default"] === undefined ? undefined : () => defaultText(field),
+      chooseName(stored) {
+        if (mapping !== undefined) return stored.find((one) => namesById.get(field.id)?.includes(one));
+        throw unsupported(
+          table,
+          "data files with neither field ids nor a name mapping",
+          `set its property ${mappingProperty}`,
+        );
+      },
+    };
+  };
+}

@@ -1,0 +1,96 @@
+import path from "node:path";
+import type { TableSink, TableSource } from "@tutti/dataset";
+import { checkStoreOptions, invalidArgument } from "../shared/check-store-options.ts";
+import { notOnSpark } from "../shared/spark-errors.ts";
+import { checkIcebergOptions, type IcebergCatalogOptions, type IcebergPathOptions } from "./iceberg-options.ts";
+import { columnsOf } from "./iceberg-schema.ts";
+import { planScan } from "./plan-scan.ts";
+import { RestCatalog } from "./rest-catalog.ts";
+import { chooseVersion, readMetadata, type MetadataSource } from "./table-metadata.ts";
+
+/** A source for `read.from`. */
+export interface IcebergTable extends TableSource {
+  /** Lists the snapshots of all branches that have not expired, the latest first. Spark: the metadata table `snapshots`. */
+  snapshots(options?: { readonly signal?: AbortSignal }): Promise<readonly IcebergSnapshot[]>;
+}
+
+/** The state of a table after one commit. */
+export interface IcebergSnapshot {
+  /** The value for the option `snapshotId`. */
+  readonly snapshotId: bigint;
+  /** The time at which the writer created it. */
+  readonly timestamp: Date;
+  /** The writer's description, with keys such as `operation` and `added-records`. */
+  readonly summary: Readonly<Record<string, string>>;
+}
+
+/**
+ * Describes an Iceberg table of format 1, 2 or 3, without connecting. A query sees one snapshot. Writes, streams and `connectSpark` reject it.
+ *
+ * ```ts no-run
+ * import { icebergTable } from "@tutti/connectors/iceberg";
+ * import { createContext } from "@tutti/dataset";
+ *
+ * const tutti = createContext();
+ * await tutti.read.from(icebergTable({ url: "http://localhost:8181", table: "shop.sales" })).show();
+ * await tutti.close();
+ * ```
+ *
+ * | Iceberg type | type in the frame |
+ * |---|---|
+ * | `timestamptz`, `timestamp` | `timestamp`, `timestampNtz`. The types with nanoseconds are cut to microseconds, with a warning |
+ * | `time`, `uuid` | `string` |
+ * | `fixed` | `binary` |
+ * | `list` | `array` |
+ * | `unknown` | `null` |
+ * | `variant`, `geometry`, `geography` | a query that reads the column fails with `unsupported-type` |
+ * | all others | the type of the same name |
+ *
+ * A field that a file lacks has its partition value or its initial default. The query fails if that value is a struct, a list, a map, or bytes
+ * that are not UTF-8.
+ */
+export function icebergTable(options: IcebergCatalogOptions | IcebergPathOptions): IcebergTable {
+  checkIcebergOptions(options);
+  const own = { ...options } as IcebergCatalogOptions & Partial<IcebergPathOptions>;
+  const source = own.path === undefined ? new RestCatalog(own) : fileSource(own.path);
+  const { name } = source;
+  const onCluster = JSON.stringify(`CATALOG.${own.path === undefined ? name : "NAMESPACE.TABLE"}`);
+  const write = (): never => {
+    throw invalidArgument(
+      `icebergTable only reads, and a write to ${name} needs Spark; use connectSpark with write.mode("append").saveAsTable(${onCluster})`,
+    );
+  };
+  const readOnSpark = (): never => {
+    throw notOnSpark("icebergTable", `add the Iceberg catalog to the cluster and read spark.table(${onCluster})`);
+  };
+  const table: IcebergTable & TableSink = {
+    name,
+    announcesChanges: true,
+    begin: write,
+    spark: { open: readOnSpark, write, writeStream: write },
+    async open({ signal }) {
+      const version = chooseVersion(name, await source.load(signal), own);
+      return { schema: columnsOf(version.fields), scan: (request) => planScan(version, request) };
+    },
+    async snapshots(call = {}) {
+      checkStoreOptions("snapshots", call, { names: { signal: true } });
+      const { snapshots = [] } = await source.load(call.signal);
+      return snapshots
+        .toSorted((left, right) => left["timestamp-ms"] - right["timestamp-ms"])
+        .map((one) => ({
+          snapshotId: BigInt(one["snapshot-id"]),
+          timestamp: new Date(one["timestamp-ms"]),
+          summary: one.summary ?? {},
+        }))
+        .toReversed();
+    },
+  };
+  return table;
+}
+
+function fileSource(given: string): MetadataSource {
+  const place = /^[a-z][a-z\d+.-]+:\//i.test(given) ? given : path.resolve(given);
+  // The address of a web server may have a password or a signature.
+  const name = place.replace(/^(https?:\/\/)(?:[^/]*@)?([^?]*).*/is, "$1$2");
+  return { name, load: (signal) => readMetadata(place, signal) };
+}
