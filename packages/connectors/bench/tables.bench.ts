@@ -13,6 +13,7 @@ import { aggregate } from "./aggregate.ts";
 import { startJudge } from "../test/delta/start-judge.ts";
 import { commitCase, mergeCase } from "./delta-writes.ts";
 import { mysqlCase } from "./mysql-reads.ts";
+import { icebergCase } from "./iceberg-case.ts";
 
 const run = promisify(execFile);
 const rowCount = 5_000_000;
@@ -35,6 +36,7 @@ export const benchmark: Benchmark = {
         ...[[], ["town"]].map((names) => deltaCase(tutti, directory, names)),
         mergeCase(tutti, judge.python, directory),
         commitCase(tutti, directory),
+        ...[false, true].map((isPartitioned) => icebergCase(tutti, directory, isPartitioned)),
       ],
       async close() {
         judge.close();
