@@ -194,11 +194,12 @@ const evidence: Readonly<Record<string, readonly [Evidence, ...Evidence[]]>> = {
 
   // Streams
   "With a checkpoint and a source": [killedStream],
-  "Directories, Kafka, Delta Lake, PostgreSQL and znodes get": [
+  "Directories, Kafka, Delta Lake, PostgreSQL, MySQL and znodes get": [
     killedStream,
     ["dataset/test/kafka/main.ts", "killed queries", "kafka-streams"],
     ["connectors/test/delta/check-writes.ts", "a stream writes each batch once", "delta"],
     ["connectors/test/postgres/check-writes.ts", "a stream writes each batch once", "postgres"],
+    ["connectors/test/mysql/check-writes.ts", "a stream writes each batch once", "mysql"],
     dataset("znodes/znodes", "rows are written to znodes in one transaction for each batch"),
     dataset("znodes/survives.long", "survives the death of the ensemble's leader and of a worker"),
   ],

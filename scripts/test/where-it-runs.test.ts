@@ -95,6 +95,8 @@ const evidence: Readonly<Record<string, readonly (readonly Evidence[])[]>> = {
   ],
   Delta: store("delta", "each mode writes the same versions"),
   PostgreSQL: store("postgres", "appends, upserts and overwrites are whole"),
+  MySQL: store("mysql").with(2, [["connectors/test/mysql/check-reads.ts", "Spark reads the same values", "mysql"]]),
+  Iceberg: store("iceberg"),
   Hive: store("hive"),
   Cassandra: store("cassandra"),
   HBase: store("hbase"),
