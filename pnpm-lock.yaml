@@ -16,6 +16,8 @@ overrides:
   '@tutti/testkit': workspace:*
   '@tutti/topics': workspace:*
   '@tutti/dataset>@aws-sdk/credential-provider-node': '-'
+  '@tutti/dataset>@azure/identity': '-'
+  '@tutti/dataset>google-auth-library': '-'
 
 importers:
 

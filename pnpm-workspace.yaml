@@ -18,8 +18,10 @@ overrides:
   "@tutti/stdx": workspace:*
   "@tutti/testkit": workspace:*
   "@tutti/topics": workspace:*
-  # pnpm would install this optional peer. Tests must not have it, because it looks for credentials on the network.
+  # pnpm would install these optional peers. Tests must not have them, because they look for credentials on the network.
   "@tutti/dataset>@aws-sdk/credential-provider-node": "-"
+  "@tutti/dataset>@azure/identity": "-"
+  "@tutti/dataset>google-auth-library": "-"
 # Links the Node.js of scripts/node as node_modules/.bin/node.
 publicHoistPattern:
   - node-linux-*

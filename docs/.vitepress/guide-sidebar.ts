@@ -31,6 +31,7 @@ export const packageGuides = [
       page("Spark SQL", "sql"),
       page("SQL jobs", "sql-jobs"),
       page("Files", "files"),
+      page("S3, Google Cloud and Azure", "buckets"),
       page("Excel, Arrow and Avro", "formats"),
       page("Joins", "joins"),
       page("Windows", "windows"),

@@ -110,6 +110,23 @@ export const suites: readonly Suite[] = [
   },
   {
     kind: "interop",
+    name: "gcs",
+    about: "files, Delta tables, streams and the warehouse on an emulator of Google Cloud Storage",
+    program: "packages/connectors/test/buckets/gcs-main.ts",
+    tools: ["go"],
+    sample: "--sample",
+    nightly: "",
+  },
+  {
+    kind: "interop",
+    name: "azure",
+    about: "files, Delta tables, streams and the warehouse on Azurite, which verifies keys and signatures",
+    program: "packages/connectors/test/buckets/azure-main.ts",
+    sample: "--sample",
+    nightly: "",
+  },
+  {
+    kind: "interop",
     name: "postgres",
     about: "reads, writes and streams on PostgreSQL beside other clients, with kills and restarts",
     program: "packages/connectors/test/postgres/main.ts",

@@ -6,6 +6,7 @@ export { chooseNames } from "./choose-names.ts";
 export { eventually } from "./eventually.ts";
 export { fetchFromConda } from "./fetch-from-conda.ts";
 export { fetchFromMaven, type Fetched } from "./fetch-from-maven.ts";
+export { fetchFromNpm } from "./fetch-from-npm.ts";
 export { fetchFromPypi } from "./fetch-from-pypi.ts";
 export { keepOutput } from "./keep-output.ts";
 export { freePorts } from "./free-ports.ts";

@@ -24,7 +24,18 @@ export interface ReadVersion {
 export async function identityOf(root: string): Promise<string> {
   const name = root.replace(/^file:(\/\/)?/i, "");
   if (!/^[a-z][a-z\d+.-]+:\//i.test(name)) return await realpath(name).catch(() => name);
+  const [, container, account = azureAccount(), key] =
+    /^(?:az|abfss?):\/\/([^/@]+)(?:@([^/.]+)[^/]*)?(.*)/is.exec(name) ?? [];
+  if (container !== undefined) return `az://${container}@${account.toLowerCase()}${key}`;
   return name.replace(/^s3[an]?:\/\/([^/@]*@)?/i, "s3://").replace(/^(s?web)?hdfs:(\/\/[^/]*)?/i, "hdfs:");
+}
+
+/** Returns the account of an Azure path that names none. */
+function azureAccount(): string {
+  const [text, ...names] = ["CONNECTION_STRING", "ACCOUNT", "ACCOUNT_NAME"].map(
+    (name) => process.env[`AZURE_STORAGE_${name}`],
+  );
+  return (text ? /(?<=AccountName=)\w+|\w+(?=\.blob\.)/i.exec(text)?.[0] : names.find(Boolean)) ?? "";
 }
 
 /** Returns the reads of the transaction's table by the query whose rows it writes. */

@@ -1,5 +1,5 @@
 /**
- * Tables of Delta Lake, on this machine, S3 or HDFS. Requires no other package.
+ * Tables of Delta Lake, on this machine, S3, Google Cloud Storage, Azure or HDFS. Requires no other package.
  *
  * @module
  */

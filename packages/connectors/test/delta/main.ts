@@ -8,11 +8,10 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { parseArgs } from "node:util";
 import { createContext } from "@tutti/dataset";
-import { contractColumns, type ContractRow } from "@tutti/dataset/tables";
 import { chooseNames, createTally, checkCommitCuts, startCuttingProxy } from "@tutti/testkit";
 import { startS3 } from "../../../dataset/test/files/s3/start-s3.ts";
 import { deltaTable, type DeltaTable } from "../../src/delta/index.ts";
-import { checkStore } from "../interop/check-store.ts";
+import { checkDeltaStore } from "./check-delta-store.ts";
 import { checkReads } from "./check-reads.ts";
 import { checkTypes } from "./check-types.ts";
 import { checkWrites } from "./check-writes.ts";
@@ -39,21 +38,8 @@ const trial: DeltaTrial = {
   newPath: () => path.join(root, `table${(tableCount += 1)}`),
 };
 
-/** Writes the rows in three commits, so that filters can skip files. */
-function checkStoreAt(newPath: () => string): Promise<void> {
-  const createTable = async (rows: readonly ContractRow[]) => {
-    const table = deltaTable(newPath());
-    for (const part of [0, 1, 2]) {
-      const own = rows.slice((part * rows.length) / 3, ((part + 1) * rows.length) / 3);
-      await tutti.createDataFrame(own, contractColumns).write.mode("append").to(table);
-    }
-    return { source: table, sink: table };
-  };
-  return checkStore(tally, { createTable, hasVersions: true });
-}
-
 const parts: Readonly<Record<string, (trial: DeltaTrial) => Promise<void>>> = {
-  store: () => checkStoreAt(trial.newPath),
+  store: () => checkDeltaStore(tally, tutti, trial.newPath),
   types: checkTypes,
   reads: checkReads,
   writes: checkWrites,
@@ -87,7 +73,7 @@ const parts: Readonly<Record<string, (trial: DeltaTrial) => Promise<void>>> = {
     const s3 = await startS3("lake");
     Object.assign(process.env, s3.environment);
     try {
-      await checkStoreAt(() => `s3://lake/table${(tableCount += 1)}`);
+      await checkDeltaStore(tally, tutti, () => `s3://lake/table${(tableCount += 1)}`);
       const { AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION } = s3.environment;
       const options = {
         AWS_ACCESS_KEY_ID,

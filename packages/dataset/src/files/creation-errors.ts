@@ -15,7 +15,7 @@ export function creationFailure(name: string, cause: unknown): DatasetError {
     return new DatasetError("write-failed", `${name} cannot be written: ${String(cause)}`, { cause });
   return new UnsupportedCreation(
     "write-failed",
-    `${name} cannot be written, because its file system has no hard links (${code}); tables, checkpoints and dynamic overwrites need them, so use a local disk, NFS, S3 or HDFS`,
+    `${name} cannot be written, because its file system has no hard links (${code}); tables, checkpoints and dynamic overwrites need them, so use a local disk, NFS, a bucket or HDFS`,
     { cause },
   );
 }

@@ -1,5 +1,6 @@
+import type { IncomingHttpHeaders } from "node:http";
 import { DatasetError } from "../base/dataset-error.ts";
-import type { FileVersion } from "./file-access.ts";
+import type { FileStatus, FileVersion } from "./file-access.ts";
 
 /** Returns only the version of a file, for a task. */
 export function versionOf({ bytes, modifiedMs, tag }: FileVersion): FileVersion {
@@ -19,6 +20,16 @@ export function bytesOfKey(key: string): number {
 /** Returns an ETag without its quotes and without the mark of weak tags, which listings and proxies add or omit. */
 export function tagOf(etag: string | undefined): string | undefined {
   return etag?.replace(/^W\//, "").replaceAll(/"|&#34;/g, "") || undefined;
+}
+
+/** Returns the status of a file from the response to HEAD. */
+export function statusIn(headers: IncomingHttpHeaders): FileStatus {
+  return {
+    kind: "file",
+    bytes: Number(headers["content-length"] ?? 0),
+    modifiedMs: Date.parse(headers["last-modified"] ?? "") || 0,
+    tag: tagOf(headers.etag),
+  };
 }
 
 /** `name`: a file, with its scheme. */

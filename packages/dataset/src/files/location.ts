@@ -4,16 +4,20 @@ import { existsSync } from "node:fs";
 import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import { shorten } from "../base/shorten.ts";
+import { azureService } from "./azure/azure-service.ts";
+import { commitByCopy } from "./buckets/commit-by-copy.ts";
+import type { ObjectService } from "./buckets/object-service.ts";
+import { createObjectStore } from "./buckets/object-store.ts";
 import { commitByRename } from "./commit-by-rename.ts";
 import type { FileAccess } from "./file-access.ts";
+import { gcsService } from "./gcs/gcs-service.ts";
 import { defaultHost, nameNodesOf } from "./hdfs/hadoop-configuration.ts";
 import { hdfsFiles } from "./hdfs/hdfs-files.ts";
 import { httpFiles } from "./http/http-files.ts";
 import { localFiles } from "./local-files.ts";
 import type { OutputCommitter } from "./output-committer.ts";
 import { joinPath } from "./paths/join-path.ts";
-import { commitByCopy } from "./s3/commit-by-copy.ts";
-import { s3Files } from "./s3/s3-files.ts";
+import { s3Service } from "./s3/s3-service.ts";
 
 /** The store that holds a name, and the path of the name in that store. */
 export interface Location {
@@ -28,7 +32,8 @@ const local = renaming(localFiles);
 
 type Store = Pick<Location, "files" | "outputs">;
 
-const s3: Store = { files: s3Files, outputs: commitByCopy(s3Files) };
+const s3 = copying(s3Service);
+const azure = copying(azureService);
 
 /** Stores by scheme. Their paths begin with the host: `/host:port/path`. */
 const remote: Readonly<Record<string, Store>> = {
@@ -38,9 +43,18 @@ const remote: Readonly<Record<string, Store>> = {
   s3,
   s3a: s3,
   s3n: s3,
+  gs: copying(gcsService),
+  az: azure,
+  abfs: azure,
+  abfss: azure,
   http: renaming(httpFiles("http")),
   https: renaming(httpFiles("https")),
 };
+
+function copying(service: ObjectService): Store {
+  const files = createObjectStore(service);
+  return { files, outputs: commitByCopy(files) };
+}
 
 function renaming(files: FileAccess): Store {
   return { files, outputs: commitByRename(files) };
@@ -79,13 +93,13 @@ export function locate(name: string, signal?: AbortSignal): Location {
     return {
       ...store,
       files: (signal && store.files.withSignal?.(signal)) ?? store.files,
-      path: `/${store === s3 ? rest.replace(/\/+$/, "/") : rest}`,
+      path: `/${"service" in store.files ? rest.replace(/\/+$/, "/") : rest}`,
       nameOf: (other) => `${scheme}:/${other}`,
     };
   }
   throw new DatasetError(
     "invalid-argument",
-    `a path must be local, or a URL that starts with file:///, s3://, hdfs://, webhdfs://, swebhdfs://, http:// or https://, got ${shorten(name)}`,
+    `a path must be local, or a URL that starts with file:///, s3://, gs://, az://, abfss://, hdfs://, webhdfs://, swebhdfs://, http:// or https://, got ${shorten(name)}`,
   );
 }
 
@@ -108,6 +122,13 @@ function warnOfEscapes(name: string): void {
 /** Hadoop also writes `file:/x` and `hdfs:/x`. */
 function withAuthority(name: string): string {
   return name.replace(/^(file|hdfs):\/(?!\/)/i, "$1:///").replace(/^hdfs:\/\/\//i, `hdfs://${defaultHost}/`);
+}
+
+/** Returns a name with the one scheme that stands for all schemes of its store. */
+export function withMainScheme(name: string): string {
+  return name
+    .replace(/^s3[an]:/i, "s3:")
+    .replace(/^(?:az|abfss?):\/(\/.*)/is, (_, rest: string) => azureService.urlOf(rest));
 }
 
 /** Returns the last part of a name. An address of a web server may have a query after it. */

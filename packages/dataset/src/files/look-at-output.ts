@@ -1,5 +1,5 @@
 import type { FileAccess, FileStatus } from "./file-access.ts";
-import { isDenied } from "./s3/s3-client.ts";
+import { isDenied } from "./buckets/store-failure.ts";
 
 /** Looks at an output. If that is denied, looks only for a directory, because a policy for `out/*` does not cover the object `out`. */
 export async function lookAtOutput(files: Pick<FileAccess, "look">, output: string): Promise<FileStatus | undefined> {

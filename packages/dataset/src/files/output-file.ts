@@ -6,7 +6,7 @@ import { openFragmentDirectory } from "./fragment-directory.ts";
 import { locate } from "./location.ts";
 import { joinPath } from "./paths/join-path.ts";
 import { cleanUp } from "./publish/clean-up.ts";
-import { isDenied } from "./s3/s3-client.ts";
+import { isDenied } from "./buckets/store-failure.ts";
 import type { SaveMode } from "./save-mode.ts";
 import { copyFile } from "./copy-file.ts";
 

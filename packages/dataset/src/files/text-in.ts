@@ -1,5 +1,15 @@
+const entities: Readonly<Record<string, string>> = { lt: "<", gt: ">", quot: '"', apos: "'", amp: "&" };
+
 /** Returns the text of the first XML element with this tag. Empty: there is none. */
 export function textIn(xml: string, tag: string): string {
   const [, text = ""] = new RegExp(`<${tag}>(.*?)</${tag}>`, "s").exec(xml) ?? [];
-  return text.replaceAll("&lt;", "<").replaceAll("&gt;", ">").replaceAll("&quot;", '"').replaceAll("&amp;", "&");
+  return text.replaceAll(
+    /&(lt|gt|quot|apos|amp|#\d{1,6}|#x[\da-fA-F]{1,5});/g,
+    (_, name: string) => entities[name] ?? String.fromCodePoint(Number(name.replace("#", "0"))),
+  );
+}
+
+/** Returns the inner XML of all elements with this tag. */
+export function elementsOf(xml: string, tag: string): readonly string[] {
+  return Array.from(xml.matchAll(new RegExp(`<${tag}>(.*?)</${tag}>`, "gs")), ([, text = ""]) => text);
 }

@@ -1,9 +1,9 @@
 import path from "node:path";
-import { isRemote, plainName } from "../files/location.ts";
+import { isRemote, plainName, withMainScheme } from "../files/location.ts";
 
 /** Returns the `location` of a file, a directory or a glob. All spellings of a name give the same one. */
 export function fileLocation(name: string): string {
-  if (isRemote(name)) return name.replace(/^s3[an]:/i, "s3:").replace(/\/+$/, "");
+  if (isRemote(name)) return withMainScheme(name).replace(/\/+$/, "");
   return `file:${path.resolve(plainName(name)).replaceAll(path.sep, "/")}`;
 }
 

@@ -46,7 +46,7 @@ export interface StorageStatus {
   readonly tag?: string;
 }
 
-/** Files on this machine, S3, HDFS and web servers. Paths and credentials are those of `read.parquet`, without globs. */
+/** Files on this machine, S3, Google Cloud Storage, Azure, HDFS and web servers. Paths and credentials are those of `read.parquet`, without globs. */
 export interface Storage {
   /** Returns the path of an entry of a directory. `name` may have slashes. */
   join(directory: string, name: string): string;

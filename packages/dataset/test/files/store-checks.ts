@@ -5,7 +5,7 @@ import { col, createContext, sum, type Context, type ContextOptions } from "../.
 export type Check = (tutti: Context, folder: string) => Promise<void>;
 
 /** Checks that every store of files must pass. `folder` is a new name in the store. */
-const checks: Readonly<Record<string, Check>> = {
+export const fileChecks: Readonly<Record<string, Check>> = {
   async "text files are written and read again"(tutti, folder) {
     await tutti
       .range(0, 1000, { partitionCount: 3 })
@@ -91,7 +91,7 @@ export async function runChecks(
   const tally = createTally();
   for (const { where, options, root } of places) {
     const tutti = createContext(options);
-    for (const [name, check] of Object.entries({ ...checks, ...others })) {
+    for (const [name, check] of Object.entries({ ...fileChecks, ...others })) {
       await tally.check(`${name}, ${where}`, () => check(tutti, root));
     }
     await tutti.close();

@@ -1,8 +1,6 @@
 import { readFileSync, writeFileSync } from "node:fs";
-import { createRequire } from "node:module";
 import path from "node:path";
-import { pathToFileURL } from "node:url";
-import { cachedDirectory, fetchFromMaven, fetchFromPypi, type Fetched, runTool } from "@tutti/testkit";
+import { cachedDirectory, fetchFromMaven, fetchFromNpm, fetchFromPypi, type Fetched, runTool } from "@tutti/testkit";
 
 /** A program that uses a server with a client of others. The server and a prefix for names follow its arguments. */
 export interface ForeignClient {
@@ -66,17 +64,6 @@ export function findPython(): string {
 }
 
 const installMsMax = 600_000;
-
-/** Returns the URL of a package's module. Installs the package beside the workspace's version if needed. */
-function fetchFromNpm(name: string, version: string): string {
-  const contents = JSON.stringify({ private: true, dependencies: { [name]: version } });
-  const fill = (cwd: string): void => {
-    writeFileSync(path.join(cwd, "package.json"), contents);
-    runTool(["npm", "install", "--ignore-scripts", "--no-audit", "--no-fund"], { cwd, timeout: installMsMax });
-  };
-  const directory = cachedDirectory(`${name.replaceAll(/\W+/g, "")}-${version}`, { contents, fill });
-  return pathToFileURL(createRequire(path.join(directory, "package.json")).resolve(name)).href;
-}
 
 /** Returns the executable of a Go program that uses Sarama 1.43. Builds it if needed. */
 function buildWithSarama(source: string): string {

@@ -4,7 +4,7 @@ import { throwIfAborted } from "../../base/aborted.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { FileEntry, FileStatus } from "../file-access.ts";
 import { localFiles } from "../local-files.ts";
-import { entryName, isRemote, locate, plainName } from "../location.ts";
+import { entryName, isRemote, locate, plainName, withMainScheme } from "../location.ts";
 import { parsePartitionName } from "../paths/partition-name.ts";
 import { isHidden } from "../paths/select-files.ts";
 import { findUncommitted } from "../write-markers.ts";
@@ -14,9 +14,9 @@ export function absoluteName(name: string, base: string = process.cwd()): string
   const isRelative = !/^[a-z][a-z\d+.-]+:\//i.test(name) && !path.isAbsolute(name);
   const whole = isRelative ? `${base}/${name}` : name;
   if (/^dbfs:/i.test(whole))
-    throw new DatasetError("invalid-argument", `${whole} is a path of Databricks; use a local path, S3 or HDFS`);
+    throw new DatasetError("invalid-argument", `${whole} is a path of Databricks; use a local path, a bucket or HDFS`);
   if (!isRemote(whole)) return path.resolve(plainName(whole));
-  const place = locate(whole.replace(/^s3[an]?:/i, "s3:"));
+  const place = locate(withMainScheme(whole).replace(/^S3:/, "s3:"));
   return place.nameOf(path.posix.normalize(place.path).replace(/\/$/, ""));
 }
 

@@ -1,13 +1,7 @@
-import type { Agent, IncomingHttpHeaders, IncomingMessage } from "node:http";
+import type { Agent, AgentOptions, IncomingHttpHeaders, IncomingMessage } from "node:http";
 import type { Agent as HttpsAgent } from "node:https";
 import { silentMsMax } from "./download-connection.ts";
 import { download } from "./http-download.ts";
-
-/**
- * Requests over `node:http`. `fetch` would cut off files that it writes to HDFS, because data nodes send an unexpected
- * `100 Continue`.
- */
-const agents: { [module: string]: Agent } = {};
 
 const redirectsMax = 5;
 
@@ -27,7 +21,7 @@ export interface HttpCall {
   readonly isLarge?: boolean;
   /** True if the request must not be sent twice. Then it has a connection of its own. */
   readonly isOnce?: boolean;
-  /** Opens the connections to `https:` servers. Default: directly, with the authorities of Node.js. */
+  /** Opens the connections to `https:` servers. Default: the global agent, which has the proxy settings of Node.js. */
   readonly secureAgent?: HttpsAgent | undefined;
   /** Returns the address that is used for a server. Redirects may name others. */
   readonly route?: (url: URL) => URL;
@@ -45,7 +39,7 @@ export interface HttpStream extends Omit<HttpAnswer, "body"> {
   readonly body: HttpBody;
 }
 
-/** Sends a request. */
+/** Sends a request. `fetch` would cut off files that it writes to HDFS, because data nodes send an unexpected `100 Continue`. */
 export async function openHttp(
   address: string | URL,
   {
@@ -63,7 +57,7 @@ export async function openHttp(
   for (let count = 0; ; count += 1) {
     const agent = url.protocol === "https:" ? secureAgent : undefined;
     const answer =
-      (isLarge && agent === undefined ? await download(url, headers) : undefined) ??
+      (isLarge && agent === undefined && isDirect(url) ? await download(url, headers) : undefined) ??
       (await send(url, { method, headers, body, isOnce, agent }));
     const { location } = answer.headers;
     if (!follows || location === undefined || answer.status < 300 || count >= redirectsMax) return answer;
@@ -126,16 +120,32 @@ export function startUpload(url: URL, method: string): HttpUpload {
   };
 }
 
+type GlobalAgent = Agent & { readonly options?: AgentOptions & { readonly proxyEnv?: NodeJS.ProcessEnv } };
+
+/** An import of the modules for networks would slow the start of every program. */
+function clientOf({ protocol }: URL) {
+  return process.getBuiltinModule(protocol === "https:" ? "node:https" : "node:http");
+}
+
+/** False if Node.js has a proxy for the protocol, or if the program has its own global agent. `download` would bypass both. */
+function isDirect(url: URL): boolean {
+  const client = clientOf(url);
+  const variables = (client.globalAgent as GlobalAgent).options?.proxyEnv ?? {};
+  const name = url.protocol.replace(":", "_proxy");
+  return client.globalAgent.constructor === client.Agent && !variables[name] && !variables[name.toUpperCase()];
+}
+
 function openRequest(url: URL, { method, headers, isOnce, agent }: Omit<Sent, "body">) {
-  const name = url.protocol === "https:" ? "node:https" : "node:http";
-  // An import of the modules for networks would slow the start of every program.
-  const client = process.getBuiltinModule(name);
+  const client = clientOf(url);
+  // `agent: false` would lose the proxy settings.
+  const { options } = client.globalAgent as GlobalAgent;
   const request = client.request(url, {
     method,
     headers,
-    agent: agent ?? (isOnce ? false : (agents[name] ??= new client.Agent({ keepAlive: true }))),
+    timeout: silentMsMax,
+    agent: agent ?? (isOnce ? new client.Agent({ ...options, keepAlive: false }) : undefined),
   });
-  request.setTimeout(silentMsMax, () => request.destroy(new Error(`no response for ${silentMsMax} ms`)));
+  request.on("timeout", () => request.destroy(new Error(`no response for ${silentMsMax} ms`)));
   const response = new Promise<IncomingMessage>((resolve, reject) => {
     request.on("response", resolve).on("error", reject);
   });

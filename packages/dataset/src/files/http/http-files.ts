@@ -1,7 +1,7 @@
 import path from "node:path";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { FileAccess } from "../file-access.ts";
-import { tagOf } from "../file-version.ts";
+import { statusIn } from "../file-version.ts";
 import { callHttp, openHttp } from "./http-client.ts";
 import { createHttpReader } from "./http-reader.ts";
 import { namingFailures, unreachable } from "../unreachable.ts";
@@ -24,12 +24,7 @@ export function httpFiles(scheme: "http" | "https"): FileAccess {
       const bytes = Number(headers["content-length"]);
       if (headers["content-length"] === undefined || !Number.isSafeInteger(bytes))
         throw new DatasetError("unreadable", `${urlOf(name)} has no Content-Length; download the file first`);
-      return {
-        kind: "file",
-        bytes,
-        modifiedMs: Date.parse(headers["last-modified"] ?? "") || 0,
-        tag: tagOf(headers.etag),
-      };
+      return statusIn(headers);
     },
     async list(directory) {
       throw new DatasetError("unreadable", `${urlOf(directory)} cannot be listed over HTTP; pass the URL of each file`);
@@ -46,7 +41,7 @@ export function httpFiles(scheme: "http" | "https"): FileAccess {
           version,
           hasExactTags: false,
           open: (headers, isLarge = false) => openHttp(urlOf(name), { headers, isLarge }),
-          refusal: (status) => refused(urlOf(name), status),
+          refusal: async ({ status }) => refused(urlOf(name), status),
         }),
       ),
     openWrite: async (name) => readOnly(name),

@@ -9,7 +9,7 @@ const largeBytesMin = 1024 * 1024;
 export interface HttpSource extends RangeSource {
   readonly open: (headers: Readonly<Record<string, string>>, isLarge?: boolean) => Promise<HttpStream>;
   /** The error for an unexpected status. */
-  readonly refusal: (status: number) => DatasetError;
+  readonly refusal: (response: HttpStream) => Promise<DatasetError>;
 }
 
 /**
@@ -26,7 +26,7 @@ export function createHttpReader({ open, refusal, ...source }: HttpSource): File
   const request = async (start: number, end: number, isLarge: boolean): Promise<readonly [HttpStream, Served]> => {
     const response = await open({ range: `bytes=${start}-${Number.isFinite(end) ? end - 1 : ""}` }, isLarge);
     try {
-      if (![200, 206, 416].includes(response.status)) throw refusal(response.status);
+      if (![200, 206, 416].includes(response.status)) throw await refusal(response);
       const served = check(response, start);
       if (served.kind === "none") response.body.resume();
       return [response, served];

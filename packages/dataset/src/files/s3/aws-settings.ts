@@ -1,10 +1,8 @@
-import { readFile } from "node:fs/promises";
 import type { Agent } from "node:https";
-import { homedir } from "node:os";
-import path from "node:path";
 import { DatasetError } from "../../base/dataset-error.ts";
-import { unreachable } from "../unreachable.ts";
-import { findAwsAgent } from "./aws-agent.ts";
+import { findBucketAgent } from "../buckets/bucket-agent.ts";
+import { askLibrary, renewing, type LoginLibrary } from "../buckets/credentials.ts";
+import { readProfile } from "./aws-profile.ts";
 import { assumeRole, type WebIdentity } from "./web-identity.ts";
 import { readEnvironment } from "../read-environment.ts";
 
@@ -20,15 +18,14 @@ export interface AwsSettings {
   readonly region: string;
   /** The address of a store other than AWS. undefined: AWS. */
   readonly endpoint: string | undefined;
+  /** Returns the address of a bucket, without a final slash. */
+  readonly addressOf: (bucket: string, region: string) => string;
   readonly credentials: () => Promise<AwsCredentials>;
   /** True if the user has asked for requests without a signature. */
   readonly isAnonymous: boolean;
   /** undefined: there is no proxy, and no further authority. */
   readonly agent: Agent | undefined;
 }
-
-/** Credentials are renewed this long before their end. */
-const renewMs = 60_000;
 
 /**
  * Finds settings where the tools of AWS do: in the environment, then in the profile in `~/.aws`. A profile that is named wins over
@@ -43,32 +40,52 @@ export async function findAwsSettings(profile: string | undefined): Promise<AwsS
       `profile ${profile} does not exist in ~/.aws/config or ~/.aws/credentials`,
     );
   }
-  const fromEnvironment = {
-    region: env["AWS_REGION"] ?? env["AWS_DEFAULT_REGION"],
-    endpoint: env["AWS_ENDPOINT_URL_S3"] ?? env["AWS_ENDPOINT_URL"],
-  };
-  const fromProfile = { region: stored.get("region"), endpoint: stored.get("endpoint_url") };
-  const [first, second] = profile === undefined ? [fromEnvironment, fromProfile] : [fromProfile, fromEnvironment];
-  const region = first.region ?? second.region ?? "us-east-1";
-  const bundles = [env["AWS_CA_BUNDLE"], stored.get("ca_bundle")];
-  const agent = await findAwsAgent((profile === undefined ? bundles : bundles.toReversed()).find(Boolean));
+  const choose = (variable: string | undefined, setting: string | undefined): string | undefined =>
+    profile === undefined ? (variable ?? setting) : (setting ?? variable);
+  const isOn = (name: string): boolean =>
+    choose(env[`AWS_${name.toUpperCase()}`], stored.get(name))?.toLowerCase() === "true";
+  const endpointOf = (service: string): string | undefined =>
+    isOn("ignore_configured_endpoint_urls")
+      ? undefined
+      : choose(
+          env[`AWS_ENDPOINT_URL_${service.toUpperCase()}`] ?? env["AWS_ENDPOINT_URL"],
+          // A profile with a private endpoint of S3 in `endpoint_url` still gets its role from AWS.
+          stored.get(`services.${service}.endpoint_url`) ?? (service === "s3" ? stored.get("endpoint_url") : undefined),
+        )?.replace(/\/$/, "");
+  const region = choose(env["AWS_REGION"] ?? env["AWS_DEFAULT_REGION"], stored.get("region")) ?? "us-east-1";
+  const agent = await findBucketAgent(choose(env["AWS_CA_BUNDLE"], stored.get("ca_bundle")));
+  const endpoint = endpointOf("s3");
+  const tokenService = endpointOf("sts") ?? `https://sts.${domainOf(region)}`;
+  const service = `s3${isOn("use_fips_endpoint") ? "-fips" : ""}${isOn("use_dualstack_endpoint") ? ".dualstack" : ""}`;
+  const style = stored.get("s3.addressing_style");
   return {
     region,
     agent,
     isAnonymous: profile === undefined && /^(1|true|yes)$/i.test(env["AWS_NO_SIGN_REQUEST"] ?? ""),
-    endpoint: (first.endpoint ?? second.endpoint)?.replace(/\/$/, ""),
-    credentials: renewing(() => findCredentials({ profile, stored, region }, agent)),
+    endpoint,
+    addressOf(bucket, own) {
+      const root = endpoint ?? `https://${service}.${domainOf(own)}`;
+      const isVirtual =
+        endpoint === undefined ? style !== "path" : style === "virtual" && /\/\/[^/]*\.[a-z]/i.test(root);
+      // A certificate does not cover the host of a bucket whose name has dots.
+      return isVirtual && /^[\w-]+$/.test(bucket) ? root.replace("//", `//${bucket}.`) : `${root}/${bucket}`;
+    },
+    credentials: renewing(() => findCredentials({ profile, stored, tokenService }, agent)),
   };
+}
+
+function domainOf(region: string): string {
+  return `${region}.amazonaws.com${region.startsWith("cn-") ? ".cn" : ""}`;
 }
 
 interface CredentialSources {
   readonly profile: string | undefined;
   readonly stored: ReadonlyMap<string, string>;
-  readonly region: string;
+  readonly tokenService: string;
 }
 
 async function findCredentials(
-  { profile, stored, region }: CredentialSources,
+  { profile, stored, tokenService }: CredentialSources,
   agent: Agent | undefined,
 ): Promise<AwsCredentials> {
   const { AWS_ACCESS_KEY_ID: id, AWS_SECRET_ACCESS_KEY: secret, AWS_SESSION_TOKEN: token } = readEnvironment();
@@ -80,13 +97,12 @@ async function findCredentials(
   if (accessKeyId !== undefined && secretAccessKey !== undefined && !stored.has("role_arn")) {
     return { accessKeyId, secretAccessKey, sessionToken: stored.get("aws_session_token") };
   }
-  const identity = webIdentityOf({ profile, stored, region });
+  const identity = webIdentityOf({ profile, stored, tokenService });
   return await (identity === undefined ? askProviders(profile) : assumeRole(identity, agent));
 }
 
-function webIdentityOf({ profile, stored, region }: CredentialSources): WebIdentity | undefined {
+function webIdentityOf({ profile, stored, tokenService: endpoint }: CredentialSources): WebIdentity | undefined {
   const env = readEnvironment();
-  const endpoint = env["AWS_ENDPOINT_URL_STS"] ?? env["AWS_ENDPOINT_URL"] ?? `https://sts.${region}.amazonaws.com`;
   const [role, tokenFile] = [stored.get("role_arn"), stored.get("web_identity_token_file")];
   const session = "tutti";
   if (role !== undefined && tokenFile !== undefined) {
@@ -101,50 +117,17 @@ interface ProviderModule {
   defaultProvider(options: { readonly profile?: string }): () => Promise<AwsCredentials>;
 }
 
+const library: LoginLibrary = {
+  name: "@aws-sdk/credential-provider-node",
+  service: "S3",
+  ifMissing:
+    "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or a profile in ~/.aws/credentials; for roles and single sign-on, install @aws-sdk/credential-provider-node",
+  ifFailed: "check the profile, or set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY",
+};
+
 /** Other roles, single sign-on, programs and the metadata of machines are left to the library of AWS, if it is installed. */
-async function askProviders(profile: string | undefined): Promise<AwsCredentials> {
-  const library = "@aws-sdk/credential-provider-node";
-  const found = (await import(library).catch(() => undefined)) as ProviderModule | undefined;
-  if (found === undefined) {
-    throw new DatasetError(
-      "unreadable",
-      `no S3 credentials found; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or a profile in ~/.aws/credentials; for roles and single sign-on, install ${library}`,
-    );
-  }
-  try {
-    return await found.defaultProvider({ ...(profile !== undefined && { profile }) })();
-  } catch (thrown) {
-    throw unreachable("the credentials for S3", thrown);
-  }
-}
-
-function renewing(find: () => Promise<AwsCredentials>): () => Promise<AwsCredentials> {
-  let known: Promise<AwsCredentials> | undefined;
-  return async () => {
-    const { expiration } = (await known?.catch(() => undefined)) ?? {};
-    if (expiration !== undefined && expiration.getTime() - renewMs < Date.now()) known = undefined;
-    known ??= find();
-    known.catch(() => {
-      known = undefined;
-    });
-    return await known;
-  };
-}
-
-async function readProfile(profile: string): Promise<ReadonlyMap<string, string>> {
-  const { AWS_CONFIG_FILE: config, AWS_SHARED_CREDENTIALS_FILE: credentials } = readEnvironment();
-  const folder = path.join(homedir(), ".aws");
-  const files = [config ?? path.join(folder, "config"), credentials ?? path.join(folder, "credentials")];
-  const settings = new Map<string, string>();
-  for (const file of files) {
-    const text = await readFile(file, "utf8").catch(() => "");
-    let section = "";
-    for (const line of text.split(/\r?\n/)) {
-      const [, title] = /^\s*\[\s*(?:profile\s+)?(.*?)\s*\]/.exec(line) ?? [];
-      if (title !== undefined) section = title;
-      const [, name, value] = /^([a-z_]+)\s*=\s*(.*?)\s*$/i.exec(line) ?? [];
-      if (section === profile && name !== undefined && value !== undefined) settings.set(name.toLowerCase(), value);
-    }
-  }
-  return settings;
+function askProviders(profile: string | undefined): Promise<AwsCredentials> {
+  return askLibrary(library, (found: ProviderModule) =>
+    found.defaultProvider(profile === undefined ? {} : { profile })(),
+  );
 }

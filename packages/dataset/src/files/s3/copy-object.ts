@@ -1,3 +1,4 @@
+import type { Copy, CopyOptions } from "../buckets/object-service.ts";
 import { textIn } from "../text-in.ts";
 import { startMultipart } from "./multipart-upload.ts";
 import { callS3, callS3Long, parseS3Name, s3Failure } from "./s3-client.ts";
@@ -5,17 +6,8 @@ import { callS3, callS3Long, parseS3Name, s3Failure } from "./s3-client.ts";
 const partBytesMin = 512 * 1024 * 1024;
 const partsMax = 10_000;
 
-interface CopyObjectOptions {
-  /** Called before each request. Throws to end the copy. */
-  readonly check: (() => void) | undefined;
-  readonly signal: AbortSignal | undefined;
-}
-
 /** Copies an object within a store. Copies it in parts if the store rejects its size, as AWS does above 5 GiB. */
-export async function copyObject(
-  { from, to }: { readonly from: string; readonly to: string },
-  { check, signal }: CopyObjectOptions,
-): Promise<void> {
+export async function copyObject({ from, to }: Copy, { check, signal }: CopyOptions): Promise<void> {
   check?.();
   const { bucket, key } = parseS3Name(from);
   const source = { "x-amz-copy-source": `/${bucket}/${key.split("/").map(encodeURIComponent).join("/")}` };
@@ -31,7 +23,7 @@ export async function copyObject(
     for (let start = 0; start < bytes; start += partBytes) {
       check?.();
       const range = `bytes=${start}-${Math.min(bytes, start + partBytes) - 1}`;
-      await upload.put(start / partBytes, { headers: { ...source, "x-amz-copy-source-range": range } });
+      await upload.append({ headers: { ...source, "x-amz-copy-source-range": range } });
     }
     check?.();
     await upload.complete();

@@ -1,11 +1,12 @@
+import type { StoreRequest } from "../buckets/store-request.ts";
 import type { HttpAnswer } from "../http/http-client.ts";
 import { textIn } from "../text-in.ts";
-import { callS3, callS3Long, s3Failure, type S3Request } from "./s3-client.ts";
+import { callS3, callS3Long, s3Failure } from "./s3-client.ts";
 
 /** An object whose parts are being written. It appears with `complete`. */
 export interface MultipartUpload {
-  /** Sends the part with this index, from a body or from a range of another object. */
-  put(index: number, content: Pick<S3Request, "body" | "headers">): Promise<void>;
+  /** Sends the next part, from a body or from a range of another object. */
+  append(content: Pick<StoreRequest, "body" | "headers">): Promise<void>;
   complete(): Promise<void>;
   /** Discards the parts, which are billed until then. Does nothing after `complete`, and never rejects. */
   abort(): Promise<void>;
@@ -17,10 +18,10 @@ export async function startMultipart(name: string, signal: AbortSignal | undefin
   const tags: string[] = [];
   let isOpen = true;
   return {
-    async put(index, content) {
-      const query = { partNumber: String(index + 1), uploadId };
+    async append(content) {
+      const query = { partNumber: String(tags.length + 1), uploadId };
       const { headers, body } = await writeS3(name, { ...content, method: "PUT", query, signal });
-      tags[index] = textIn(body.toString(), "ETag") || String(headers.etag);
+      tags.push(textIn(body.toString(), "ETag") || String(headers.etag));
     },
     async complete() {
       const parts = tags.map((tag, index) => `<Part><PartNumber>${index + 1}</PartNumber><ETag>${tag}</ETag></Part>`);
@@ -38,7 +39,7 @@ export async function startMultipart(name: string, signal: AbortSignal | undefin
 }
 
 /** Sends a write, and throws if it fails. A copy and the end of an upload may fail with the status 200 and an error in the body. */
-export async function writeS3(name: string, request: S3Request): Promise<HttpAnswer> {
+export async function writeS3(name: string, request: StoreRequest): Promise<HttpAnswer> {
   const response = await callS3Long(name, request);
   if (response.status !== 200 || response.body.includes("<Error>")) throw s3Failure(name, response, true);
   return response;

@@ -3,6 +3,7 @@ import { writeFile } from "node:fs/promises";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import path from "node:path";
+import { collectWarnings } from "@tutti/testkit";
 import { afterAll, afterEach, beforeEach, expect, test, vi } from "vitest";
 import { findAwsSettings } from "../../../src/files/s3/aws-settings.ts";
 import { openWithFolder } from "../../open-with-folder.ts";
@@ -140,4 +141,32 @@ test("empty variables count as missing, and names in a profile may have capitals
   const home = await findAwsSettings(undefined);
   expect(home).toMatchObject({ region: "eu-north-1", endpoint: undefined });
   expect(await home.credentials()).toMatchObject({ accessKeyId: "home", secretAccessKey: "home-secret" });
+});
+
+const services = "[services own]\nsts =\n  endpoint_url = http://sts.test\ns3 =\n  endpoint_url = http://own.test\n";
+const general = "[default]\nendpoint_url = http://general.test\n";
+
+test.each([
+  [`${general}services = own\n${services}`, "http://own.test/b"],
+  [`${general}${services}`, "http://general.test/b"],
+  [`${general}s3 =\n  addressing_style = virtual\n  endpoint_url = http://nested.test`, "http://b.general.test"],
+  [`${general}ignore_configured_endpoint_urls = true`, "https://b.s3.us-east-1.amazonaws.com"],
+  ["[default] ; mine\n  region = eu-west-1 # Ireland\n# region = other", "https://b.s3.eu-west-1.amazonaws.com"],
+  ["[default]\n s3 =\n  addressing_style = path\n region = cn-north-1", "https://s3.cn-north-1.amazonaws.com.cn/b"],
+  ['[profile "default"]\nregion = first\n[default]\nregion = second', "https://b.s3.first.amazonaws.com"],
+  [
+    "[default]\nuse_fips_endpoint = true\nuse_dualstack_endpoint = True",
+    "https://b.s3-fips.dualstack.us-east-1.amazonaws.com",
+  ],
+])("the config file %j leads to %s", async (config, address) => {
+  await writeFile(inDirectory("config"), config);
+  const { addressOf, region } = await findAwsSettings(undefined);
+  expect(addressOf("b", region)).toBe(address);
+});
+
+test("a variable wins over a services section, and a missing section causes a warning", async () => {
+  vi.stubEnv("AWS_ENDPOINT_URL", "http://shell.test");
+  await writeFile(inDirectory("config"), `[default]\nservices = own\n[profile lake]\nservices = typo\n${services}`);
+  expect((await findAwsSettings(undefined)).endpoint).toBe("http://shell.test");
+  expect((await collectWarnings(() => findAwsSettings("lake"))).join()).toContain("[services typo]");
 });

@@ -55,5 +55,5 @@ test("file:/ with a single slash is a local path, as Hadoop prints it", async ()
   await tutti.rangeFrame(2).write.csv(`file:${directory}/out`);
   expect(await typed.csv(`${directory}/out`).count()).toBe(2);
   expect(await tutti.textFile(`file:${directory}/out/*.csv`).count()).toBe(3);
-  await expect(typed.csv("gs://lake/in").count()).rejects.toThrow(/\[invalid-argument\].*s3:\/\//);
+  await expect(typed.csv("ftp://lake/in").count()).rejects.toThrow(/\[invalid-argument\].*s3:\/\//);
 });

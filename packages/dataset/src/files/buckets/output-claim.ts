@@ -1,6 +1,8 @@
 import { DatasetError } from "../../base/dataset-error.ts";
-import { callS3, s3Failure } from "./s3-client.ts";
 import { writeIf } from "./conditional-write.ts";
+import type { ObjectService } from "./object-service.ts";
+import { isDenied } from "./store-failure.ts";
+import { readWhole } from "./store-request.ts";
 
 /** Only one writer at a time can create this object. It exists while the files of an output change. */
 const claimName = "_tutti_publishing";
@@ -63,14 +65,19 @@ export function isPending(name: string): boolean {
   return name.startsWith(pendingPrefix);
 }
 
-export async function findClaim(output: string, signal?: AbortSignal): Promise<FoundClaim | undefined> {
+export async function findClaim(
+  service: ObjectService,
+  output: string,
+  signal?: AbortSignal,
+): Promise<FoundClaim | undefined> {
   const name = claimOf(output);
-  const answer = await callS3(name, { signal });
+  const answer = await readWhole(service.urlOf(name), {}, await service.open(name, { signal }));
   if (answer.status === 404) return undefined;
-  if (answer.status !== 200) throw s3Failure(name, answer, false);
+  if (answer.status !== 200) throw service.failure(name, answer, false);
   const { date = "", "last-modified": renewed = "", etag = "" } = answer.headers;
+  const renewedMs = renewed === "" ? (await service.look(name, signal))?.status.modifiedMs || NaN : Date.parse(renewed);
   // Both times are of the clock of the store.
-  const ageMs = Date.parse(date) - Date.parse(renewed);
+  const ageMs = Date.parse(date) - renewedMs;
   const state = parseState(answer.body.toString());
   return {
     state,
@@ -81,17 +88,17 @@ export async function findClaim(output: string, signal?: AbortSignal): Promise<F
 }
 
 /** Claims an output. undefined: another writer has it. Takes over a stale claim, with its state. */
-export async function claimOutput(output: string): Promise<OutputClaim | undefined> {
-  const created = await writeIf(claimOf(output), textOf(unchanged));
-  if (created !== undefined) return holdClaim(output, unchanged, created);
-  const found = await findClaim(output);
+export async function claimOutput(service: ObjectService, output: string): Promise<OutputClaim | undefined> {
+  const created = await writeIf(service, { name: claimOf(output), content: textOf(unchanged), expected: undefined });
+  if (created !== undefined) return holdClaim(service, output, unchanged, created);
+  const found = await findClaim(service, output);
   if (found?.isStale !== true || found.state === undefined) return undefined;
   const state = found.state.isReleased === true ? unchanged : found.state;
-  const taken = await writeIf(claimOf(output), textOf(state), found.tag);
-  return taken === undefined ? undefined : holdClaim(output, state, taken);
+  const taken = await writeIf(service, { name: claimOf(output), content: textOf(state), expected: found.tag });
+  return taken === undefined ? undefined : holdClaim(service, output, state, taken);
 }
 
-function holdClaim(output: string, first: OutputState, firstTag: string): OutputClaim {
+function holdClaim(service: ObjectService, output: string, first: OutputState, firstTag: string): OutputClaim {
   const name = claimOf(output);
   let state = first;
   let tag = firstTag;
@@ -100,10 +107,10 @@ function holdClaim(output: string, first: OutputState, firstTag: string): Output
 
   const write = async (next: OutputState): Promise<void> => {
     const startMs = performance.now();
-    const written = await writeIf(name, textOf(next), tag);
+    const written = await writeIf(service, { name, content: textOf(next), expected: tag });
     if (written === undefined) {
       renewedMs = -Infinity;
-      throw lost(output);
+      throw lost(service.urlOf(output));
     }
     [tag, state, renewedMs] = [written, next, startMs];
   };
@@ -119,7 +126,7 @@ function holdClaim(output: string, first: OutputState, firstTag: string): Output
   }, renewMs);
   timer.unref();
   const check = (): void => {
-    if (performance.now() - renewedMs > trustMs) throw lost(output);
+    if (performance.now() - renewedMs > trustMs) throw lost(service.urlOf(output));
   };
 
   return {
@@ -133,9 +140,10 @@ function holdClaim(output: string, first: OutputState, firstTag: string): Output
       clearInterval(timer);
       await last;
       check();
-      const answer = await callS3(name, { method: "DELETE" });
-      if (answer.status === 403) await write({ ...unchanged, isReleased: true });
-      else if (answer.status >= 300 && answer.status !== 404) throw s3Failure(name, answer, true);
+      await service.remove(name).catch(async (thrown: unknown) => {
+        if (!isDenied(thrown)) throw thrown;
+        await write({ ...unchanged, isReleased: true });
+      });
     },
   };
 }
@@ -158,5 +166,5 @@ function parseState(text: string): OutputState | undefined {
 
 function lost(output: string): DatasetError {
   const why = "this process could not renew its lease on the output in time";
-  return new DatasetError("write-failed", `s3:/${output} was not written, because ${why}; write it again`);
+  return new DatasetError("write-failed", `${output} was not written, because ${why}; write it again`);
 }

@@ -1,5 +1,5 @@
 import type { FileWriter } from "../file-access.ts";
-import { startMultipart, writeS3, type MultipartUpload } from "./multipart-upload.ts";
+import type { ObjectService, Signal, Upload } from "./object-service.ts";
 
 /** Smaller objects are sent in one request. */
 const partBytesMin = 8 * 1024 * 1024;
@@ -10,10 +10,10 @@ function partBytesAt(index: number): number {
 }
 
 /** Writes an object, in parts if it is large. It appears when the writer is closed. */
-export function createS3Writer(name: string, signal: AbortSignal | undefined): FileWriter {
+export function createObjectWriter(service: ObjectService, name: string, signal: Signal): FileWriter {
   let pending: Buffer[] = [];
   let pendingBytes = 0;
-  let upload: MultipartUpload | undefined;
+  let upload: Upload | undefined;
   let partCount = 0;
   let closing: Promise<void> | undefined;
 
@@ -25,18 +25,12 @@ export function createS3Writer(name: string, signal: AbortSignal | undefined): F
     return body;
   };
   const sendPart = async (): Promise<void> => {
-    upload ??= await startMultipart(name, signal);
-    await upload.put(partCount, { body: takePending() });
+    upload ??= await service.startUpload(name, signal);
+    await upload.append(takePending());
     partCount += 1;
   };
-  const finish = async (): Promise<void> => {
-    if (upload === undefined) {
-      await writeS3(name, { method: "PUT", body: takePending(), signal });
-      return;
-    }
-    if (pendingBytes > 0) await sendPart();
-    await upload.complete();
-  };
+  const finish = (): Promise<void> =>
+    upload === undefined ? service.put(name, takePending(), signal) : upload.complete(takePending());
   return {
     async append(content) {
       const bytes = Buffer.from(content as Uint8Array);
@@ -47,7 +41,7 @@ export function createS3Writer(name: string, signal: AbortSignal | undefined): F
     close: () => (closing ??= finish()),
     async abort() {
       await (closing ??= Promise.resolve()).catch(() => undefined);
-      await upload?.abort();
+      await upload?.abort?.();
     },
   };
 }

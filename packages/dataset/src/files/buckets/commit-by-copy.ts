@@ -22,8 +22,9 @@ import {
   staleMs,
   type OutputClaim,
 } from "./output-claim.ts";
-import { callS3, parseS3Name, s3Failure } from "./s3-client.ts";
-import type { ObjectStore } from "./s3-files.ts";
+import { splitName } from "./object-service.ts";
+import type { ObjectStore } from "./object-store.ts";
+import { isDenied } from "./store-failure.ts";
 import path from "node:path";
 
 /**
@@ -40,16 +41,20 @@ export function commitByCopy(files: ObjectStore): OutputCommitter {
   return {
     async prepare(name, mode, signal) {
       const output = name.replace(/\/$/, "");
-      if (parseS3Name(output).key === "") {
-        throw new DatasetError("invalid-argument", `s3:/${output} is a bucket; write to a directory in it`);
+      if (splitName(output).key === "") {
+        throw new DatasetError(
+          "invalid-argument",
+          `${files.service.urlOf(output)} is a bucket; write to a directory in it`,
+        );
       }
-      const found = await findClaim(output, signal);
+      const found = await findClaim(files.service, output, signal);
       if (found?.isStale === true) await (await claimSettled(files, output))?.release();
-      else if (found !== undefined && mode === "errorIfExists") throw isPublished(output, found.staleAt);
+      else if (found !== undefined && mode === "errorIfExists")
+        throw isPublished(files.service.urlOf(output), found.staleAt);
       const mustBeNew = mode === "ignore" || mode === "errorIfExists";
       if (mustBeNew && (found?.isStale === false || (await exists(files.withSignal(signal), output)))) {
         if (mode === "ignore") return undefined;
-        throw outputExists(output);
+        throw outputExists(files.service.urlOf(output));
       }
       const directory = await makePending(files, output, signal);
       return {
@@ -72,9 +77,12 @@ async function exists(files: ObjectStore, output: string): Promise<boolean> {
 async function makePending(files: ObjectStore, output: string, signal: AbortSignal | undefined): Promise<string> {
   const id = randomUUID();
   const beside = path.posix.join(path.posix.dirname(output), `.${path.posix.basename(output)}.${id}`);
-  const response = await callS3(`${beside}/`, { method: "PUT", body: "", signal });
-  if (response.status >= 200 && response.status < 300) return beside;
-  if (response.status !== 403) throw s3Failure(`${beside}/`, response, true);
+  try {
+    await files.service.mark(beside, signal);
+    return beside;
+  } catch (thrown) {
+    if (!isDenied(thrown)) throw thrown;
+  }
   const inside = `${output}/${pendingPrefix}${id}`;
   await files.makeDirectory(inside);
   return inside;
@@ -97,7 +105,7 @@ async function commit(files: ObjectStore, options: Commit): Promise<void> {
     const { old = [], markers = [] } = Object.groupBy(await filesOf(files, output), (name) =>
       name.startsWith(writeMarkerPrefix) ? "markers" : "old",
     );
-    if (old.length > 0 && mode === "errorIfExists") throw outputExists(output);
+    if (old.length > 0 && mode === "errorIfExists") throw outputExists(files.service.urlOf(output));
     if (old.length === 0 || mode !== "ignore") {
       // Readers that do not know the claim see each copied part at once.
       withdraw = options.scope.changes.begin();
@@ -139,14 +147,14 @@ async function publish(
   const isReplaced = mode === "overwrite";
   // A reader would take an object with the name of the output for the output.
   const isFile = (await lookAtOutput(files, output))?.kind === "file";
-  if (isFile && !isReplaced) throw outputExists(output);
+  if (isFile && !isReplaced) throw outputExists(files.service.urlOf(output));
   if (isReplaced)
     await checkAccess(
       files,
       (isFile ? [successName, ...old] : old).map((name) => `${output}/${name}`),
       "remove",
     );
-  const inside = await files.listDeep(directory);
+  const inside = (await files.listDeep(directory)).filter((name) => !name.endsWith("/"));
   const id = randomUUID();
   const rename = (name: string): string => (old.length > 0 ? uniqueName(name, id) : name);
   const spellingOf = existingSpelling(isReplaced ? [] : old.flatMap((name) => ancestorsOf(name)));
@@ -184,14 +192,14 @@ async function waitForClaim(files: ObjectStore, { output, mode, scope: { signal 
     if (claim !== undefined) return claim;
     const canWait = mode === "append" || mode === "overwrite";
     if (!canWait || !(await backoff.wait())) {
-      throw isPublished(output, (await findClaim(output))?.staleAt ?? new Date());
+      throw isPublished(files.service.urlOf(output), (await findClaim(files.service, output))?.staleAt ?? new Date());
     }
   }
 }
 
 /** Claims an output, and finishes what a former owner left. undefined: another writer has it. */
 async function claimSettled(files: ObjectStore, output: string): Promise<OutputClaim | undefined> {
-  const claim = await claimOutput(output);
+  const claim = await claimOutput(files.service, output);
   if (claim === undefined) return undefined;
   try {
     await settle(files, output, claim);
@@ -218,14 +226,14 @@ async function filesOf(files: ObjectStore, output: string): Promise<readonly str
 }
 
 function outputExists(output: string): DatasetError {
-  return new DatasetError("output-exists", `s3:/${output} already exists; remove it or choose another name`);
+  return new DatasetError("output-exists", `${output} already exists; remove it or choose another name`);
 }
 
 function isPublished(output: string, staleAt: Date): DatasetError {
-  const until = `if it failed, write the output again after ${staleAt.toISOString()}, or remove s3:/${claimOf(output)}`;
+  const until = `if it failed, write the output again after ${staleAt.toISOString()}, or remove ${claimOf(output)}`;
   return new DatasetError(
     "output-exists",
-    `another job is committing s3:/${output}, or failed during its commit; ${until}`,
+    `another job is committing ${output}, or failed during its commit; ${until}`,
     { isConflict: true },
   );
 }

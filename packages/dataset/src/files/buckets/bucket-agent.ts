@@ -6,7 +6,7 @@ import { createSecureAgent } from "../http/secure-agent.ts";
 import { readEnvironment } from "../read-environment.ts";
 
 /** Returns the agent for `HTTPS_PROXY`, `NO_PROXY` and a file of further authorities. undefined: there is no proxy and no file. */
-export async function findAwsAgent(bundle: string | undefined): Promise<Agent | undefined> {
+export async function findBucketAgent(bundle: string | undefined): Promise<Agent | undefined> {
   const env = readEnvironment();
   const proxy = parseProxy(env["https_proxy"] ?? env["HTTPS_PROXY"]);
   const exceptions = (env["no_proxy"] ?? env["NO_PROXY"] ?? "").toLowerCase().split(/[\s,]+/);
@@ -25,7 +25,7 @@ function parseProxy(text: string | undefined): URL | undefined {
   // The value may contain a password.
   warnOnce(
     "TUTTI_OPERATION",
-    "HTTPS_PROXY must be a URL that starts with http:// or https://; S3 is accessed without a proxy",
+    "HTTPS_PROXY must be a URL that starts with http:// or https://; buckets are accessed without a proxy",
   );
   return undefined;
 }

@@ -1,0 +1,95 @@
+// Reads and writes blobs of Azurite, which verifies keys and signatures: `npm run test:interop -- azure`.
+//   --sample   only a few writes, and the remedies
+import { strict as assert } from "node:assert";
+import { createHmac } from "node:crypto";
+import { writeFileSync } from "node:fs";
+import { fileURLToPath } from "node:url";
+import { parseArgs } from "node:util";
+import { storage } from "@tutti/dataset/tables";
+import { createTally, fetchFromNpm } from "@tutti/testkit";
+import { callAzure } from "../../../dataset/src/files/azure/azure-client.ts";
+import { serveReplies } from "../../../dataset/test/files/buckets/serve-replies.ts";
+import { identityOf } from "../../src/delta/conflicts.ts";
+import {
+  assertRemedy,
+  checkContracts,
+  checkCuts,
+  checkSample,
+  checkWriters,
+  scratch,
+  useLibrary,
+  useVariables,
+} from "./check-bucket.ts";
+import { serveHierarchy } from "./serve-hierarchy.ts";
+import { startEmulator } from "./start-emulator.ts";
+
+const { sample } = parseArgs({ options: { sample: { type: "boolean", default: false } } }).values;
+const key = btoa("only for this emulator");
+const abfss = "abfss://lake@shop.dfs.core.windows.net";
+
+function connect(endpoint: string, login: string = `AccountKey=${key}`): void {
+  useVariables({ AZURE_STORAGE_CONNECTION_STRING: `AccountName=shop;${login};BlobEndpoint=${endpoint}/shop` });
+}
+
+/** Returns a shared access signature for the container. Its secret is last. */
+function signatureFor(sp: string): string {
+  const [se, sv, sr] = ["2999-01-01T00:00:00Z", "2020-12-06", "c"];
+  const fields = [sp, "", se, "/blob/shop/lake", "", "", "", sv, sr, "", "", "", "", "", "", ""];
+  const sig = createHmac("sha256", atob(key)).update(fields.join("\n")).digest("base64");
+  return String(new URLSearchParams({ sp, se, sv, sr, sig }));
+}
+
+/** The library may ask only the command `az`, which is a script of this check, so that it contacts no server. */
+async function checkLibrary(): Promise<void> {
+  using server = await serveReplies(({ headers }) =>
+    headers.authorization === "Bearer granted" ? [200, "<EnumerationResults></EnumerationResults>"] : [401],
+  );
+  const listWith = (script: string): Promise<unknown> => {
+    writeFileSync(`${scratch}/az`, `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+    return storage.list(`${abfss}/`);
+  };
+  useLibrary("@azure/identity", "4.14.1");
+  useVariables({
+    AZURE_STORAGE_SERVICE_ENDPOINT: server.address,
+    AZURE_TOKEN_CREDENTIALS: "AzureCliCredential",
+    PATH: scratch,
+  });
+  await assert.rejects(listWith("echo expired >&2; exit 1"), /expired.*run az login/s);
+  await listWith(`echo '{"accessToken": "granted", "expires_on": 32000000000}'`);
+  await listWith("exit 1");
+}
+
+const program = fileURLToPath(fetchFromNpm("azurite", "3.37.0", "azurite/dist/src/blob/main.js"));
+const flags = ["--blobHost", "127.0.0.1", "--inMemoryPersistence", "--disableTelemetry", "--silent"];
+const address = await startEmulator(process.execPath, (port) => [program, ...flags, "--blobPort", String(port)], {
+  AZURITE_ACCOUNTS: `shop:${key}`,
+});
+const tally = createTally();
+connect(address);
+await callAzure("/lake", { method: "PUT", query: { restype: "container" }, body: "" });
+await checkSample(tally, "az://lake");
+await tally.check("both forms of a path mean the same Delta table", async () => {
+  assert.deepEqual(await storage.list(`${abfss}/busy`), await storage.list("az://lake/busy"));
+  assert.equal(await identityOf(`${abfss}/busy`), await identityOf("az://lake/busy"));
+});
+await tally.check("a wrong key, a missing right and a missing package name their remedies", async () => {
+  const write = (login: string): Promise<void> => {
+    connect(address, login);
+    return storage.makeDirectory("az://lake/denied");
+  };
+  const [wrong, readOnly] = [btoa("mistyped"), signatureFor("rl")];
+  await assertRemedy(write(`AccountKey=${wrong}`), /403.*check AZURE_STORAGE_CONNECTION_STRING/, wrong);
+  await assertRemedy(write(`SharedAccessSignature=${readOnly}`), /Storage Blob Data Contributor/, readOnly.slice(-20));
+  await assert.rejects(write(""), /npm install @azure\/identity/);
+});
+if (!sample) {
+  const signature = signatureFor("rcwdl");
+  connect((await serveHierarchy(address, signature)).address, `SharedAccessSignature=${signature}`);
+  await checkWriters(tally, `${abfss}/hierarchy`, signature.slice(-20));
+  connect(address);
+  await checkWriters(tally, "az://lake", key);
+  await checkContracts(tally, abfss);
+  await checkCuts(tally, { root: "az://lake", address, connect });
+  await tally.check("Azure's library logs in once, and its failure names a remedy", checkLibrary);
+}
+process.exit(tally.finish());

@@ -1,0 +1,102 @@
+import type { Agent } from "node:https";
+import { DatasetError } from "../../base/dataset-error.ts";
+import { findBucketAgent } from "../buckets/bucket-agent.ts";
+import { askLibrary, renewing, type LoginLibrary } from "../buckets/credentials.ts";
+import { parseEndpoint } from "../buckets/parse-endpoint.ts";
+import { readEnvironment } from "../read-environment.ts";
+
+export interface AzureLogin {
+  /** The key of the account, a shared access signature, or a token of Entra ID. */
+  readonly kind: "key" | "signature" | "token";
+  readonly secret: string;
+  readonly expiration?: Date;
+}
+
+export interface AzureSettings {
+  readonly account: string;
+  /** The address of the account's Blob service. */
+  readonly endpoint: string;
+  /** False for an emulator or a custom domain. */
+  readonly isAzure: boolean;
+  readonly logIn: () => Promise<AzureLogin>;
+  readonly agent: Agent | undefined;
+}
+
+const library: LoginLibrary = {
+  name: "@azure/identity",
+  service: "Azure",
+  ifMissing:
+    "set AZURE_STORAGE_CONNECTION_STRING, AZURE_STORAGE_KEY or AZURE_STORAGE_SAS_TOKEN for this account; for Entra ID, run npm install @azure/identity, also on workers",
+  ifFailed: "run az login, or check AZURE_TENANT_ID, AZURE_CLIENT_ID and AZURE_CLIENT_SECRET",
+};
+
+/** A path can come from the log of a table, so it must not lead credentials to any other host. */
+const azureHost = /^([a-z\d]+)(?:\.(?:dfs|blob)\.(core\.(?:windows\.net|usgovcloudapi\.net|chinacloudapi\.cn)))?$/;
+
+/** `host` is the part of a path after `@`. Empty: the variables name the account. */
+export async function findAzureSettings(host: string): Promise<AzureSettings> {
+  const [, named, suffix] = azureHost.exec(host.toLowerCase()) ?? [];
+  if (host !== "" && named === undefined)
+    throw new DatasetError("invalid-argument", `an Azure account must be ACCOUNT.dfs.core.windows.net, got ${host}`);
+  const variables = readVariables();
+  const account = named ?? variables.account;
+  // The key and the address of one account are not used for another.
+  const own: Variables = account === (variables.account ?? account) ? variables : {};
+  if (account === undefined && (own.endpoint === undefined || own.key !== undefined)) {
+    throw new DatasetError(
+      "invalid-argument",
+      "the Azure account is unknown; set AZURE_STORAGE_ACCOUNT, or AccountName in AZURE_STORAGE_CONNECTION_STRING, or use abfss://CONTAINER@ACCOUNT.dfs.core.windows.net/",
+    );
+  }
+  const endpoint = own.endpoint ?? `https://${account}.blob.${suffix ?? own.suffix ?? "core.windows.net"}`;
+  return {
+    account: account ?? "",
+    endpoint: parseEndpoint("the address of the Azure account", endpoint),
+    isAzure: accountAt(endpoint) !== undefined,
+    agent: await findBucketAgent(undefined),
+    logIn: renewing(async (): Promise<AzureLogin> => {
+      if (own.key !== undefined) return { kind: "key", secret: own.key };
+      if (own.signature !== undefined) return { kind: "signature", secret: own.signature.trim() };
+      return await askLibrary(library, logIn);
+    }),
+  };
+}
+
+type Variables = { readonly [Name in "account" | "key" | "signature" | "endpoint" | "suffix"]?: string | undefined };
+
+/** Reads the variables of the Azure CLI, and those that polars and delta-rs have for the account and its key. */
+function readVariables(): Variables {
+  const env = readEnvironment();
+  const text = env["AZURE_STORAGE_CONNECTION_STRING"];
+  const read = (field: string, ...variables: readonly string[]): string | undefined =>
+    text === undefined
+      ? variables.map((name) => env[`AZURE_STORAGE_${name}`]).find(Boolean)
+      : new RegExp(`(?:^|;)\\s*${field}=([^;]+)`, "i").exec(text)?.[1]?.trim();
+  const endpoint = read("BlobEndpoint", "SERVICE_ENDPOINT");
+  const account = read("AccountName", "ACCOUNT", "ACCOUNT_NAME")?.toLowerCase() ?? accountAt(endpoint ?? "");
+  if (text !== undefined && (account ?? endpoint) === undefined)
+    throw new DatasetError("invalid-argument", "AZURE_STORAGE_CONNECTION_STRING must have AccountName or BlobEndpoint");
+  return {
+    account,
+    endpoint,
+    key: read("AccountKey", "KEY", "ACCOUNT_KEY"),
+    signature: read("SharedAccessSignature", "SAS_TOKEN"),
+    suffix: read("EndpointSuffix"),
+  };
+}
+
+function accountAt(endpoint: string): string | undefined {
+  const [, account, suffix] = azureHost.exec(URL.parse(endpoint)?.hostname ?? "") ?? [];
+  return suffix === undefined ? undefined : account;
+}
+
+interface AzureLibrary {
+  readonly DefaultAzureCredential: new () => {
+    getToken(scope: string): Promise<{ readonly token: string; readonly expiresOnTimestamp: number }>;
+  };
+}
+
+async function logIn({ DefaultAzureCredential }: AzureLibrary): Promise<AzureLogin> {
+  const found = await new DefaultAzureCredential().getToken("https://storage.azure.com/.default");
+  return { kind: "token", secret: found.token, expiration: new Date(found.expiresOnTimestamp) };
+}

@@ -1,0 +1,301 @@
+import { randomUUID } from "node:crypto";
+import path from "node:path";
+import { isDeepStrictEqual } from "node:util";
+import { inParallel, warnOnce } from "@tutti/stdx";
+import { DatasetError } from "../../base/dataset-error.ts";
+import type { FileAccess, FileEntry, FileStatus } from "../file-access.ts";
+import { createHttpReader } from "../http/http-reader.ts";
+import { matchByListing } from "../match-by-listing.ts";
+import { uniqueName } from "../part-names.ts";
+import { childOf } from "../paths/listing.ts";
+import { partitionsUpFrom } from "../paths/partition-name.ts";
+import { namingFailures } from "../unreachable.ts";
+import { writeIf } from "./conditional-write.ts";
+import { splitName, type Copy, type ObjectService, type PageRequest, type Signal } from "./object-service.ts";
+import { createObjectWriter } from "./object-writer.ts";
+import { findClaim, isClaim, isPending, type OutputState } from "./output-claim.ts";
+import { isDenied } from "./store-failure.ts";
+import { readWhole } from "./store-request.ts";
+
+type Tree = ReadonlyMap<string, readonly FileEntry[]>;
+
+/** The objects of a service, as files and directories. */
+export interface ObjectStore extends FileAccess {
+  readonly service: ObjectService;
+  readonly withSignal: (signal: Signal) => ObjectStore;
+  /** Returns the names of all objects in a directory and below, relative to it. */
+  listDeep(directory: string): Promise<readonly string[]>;
+  /** Copies objects within the store, several at once. */
+  copyAll(copies: readonly Copy[], options?: { readonly check?: () => void }): Promise<void>;
+  /** Removes objects, several at once. */
+  removeAll(names: readonly string[]): Promise<void>;
+}
+
+/** A service, and the signal that ends its retries. */
+interface Access {
+  readonly service: ObjectService;
+  readonly signal: Signal;
+}
+
+export function createObjectStore(service: ObjectService, signal?: Signal): ObjectStore {
+  const access = { service, signal };
+  const files: ObjectStore = {
+    service,
+    withSignal: (other) => createObjectStore(service, other),
+    look: (name) => look(name, access),
+    join,
+    list: (directory, options) =>
+      options === undefined
+        ? listCommitted(directory, access, { mayDescend: false }).then((tree) => tree.get("") ?? [])
+        : listAll(directory, { reach: "direct", after: splitName(join(directory, options.after)).key }, access),
+    surplusIn: (directory) => surplusIn(directory, access),
+    uncommittedAmong: (names) => uncommittedAmong(names, access),
+    listCommitted: (directory) => listCommitted(directory, access, { mayDescend: true }),
+    listBelow: async (directory) =>
+      treeOf(service.urlOf(directory), await listAll(directory, { reach: "deep" }, access)),
+    match: (directory, pattern, lister) => matchByListing({ list: lister.list, join }, directory, pattern),
+    async openRead(name, version) {
+      const url = service.urlOf(name);
+      const reader = createHttpReader({
+        name: url,
+        version,
+        hasExactTags: true,
+        open: (headers, isLarge = false) => service.open(name, { headers, isLarge, signal }),
+        refusal: async (response) => service.failure(name, await readWhole(url, {}, response), false),
+      });
+      return namingFailures(url, reader);
+    },
+    openWrite: async (name) => createObjectWriter(service, name, signal),
+    hasAtomicWrites: true,
+    checkAccess: (name, action) =>
+      action === "add" ? checkWritable(path.posix.dirname(name), access) : checkRemovable(name, access),
+    create: async (name, content) => (await writeIf(service, { name, content, expected: undefined })) !== undefined,
+    async makeDirectory(name) {
+      if (!isBucket(name)) await service.mark(name.replace(/\/$/, ""), signal);
+    },
+    async rename(from, to) {
+      const inside = await files.listDeep(from);
+      const moves = inside.length === 0 ? [""] : inside.map((name) => `/${name}`);
+      await files.copyAll(moves.map((name) => ({ from: from + name, to: to + name })));
+      await files.remove(from);
+    },
+    async remove(name) {
+      await files.removeAll((await files.listDeep(name)).map((one) => `${name}/${one}`));
+      await files.removeAll([name]);
+    },
+    prune: (directory) => files.removeAll([`${directory}/`]),
+    removeAll: (names) => removeAll(names, access),
+    listDeep: async (directory) => (await listAll(directory, { reach: "deep" }, access)).map(({ name }) => name),
+    async copyAll(copies, { check } = {}) {
+      await inParallel(copies, (copy) =>
+        copy.from.endsWith("/") ? files.makeDirectory(copy.to) : service.copy(copy, { check, signal }),
+      );
+    },
+  };
+  return files;
+}
+
+/** A request to write or delete such a name would mean the bucket itself. */
+function isBucket(name: string): boolean {
+  return splitName(name).key === "";
+}
+
+async function look(name: string, access: Access): Promise<FileStatus | undefined> {
+  const directory = { kind: "directory", bytes: 0, modifiedMs: 0 } as const;
+  if (isBucket(name)) return directory;
+  const isKnownDirectory = (): Promise<boolean> => hasEntries(name, access).catch(() => false);
+  const object = splitName(name).key.endsWith("/")
+    ? undefined
+    : await access.service.look(name, access.signal).catch(async (thrown: unknown) => {
+        // A policy for `out/*` does not cover the object `out`.
+        if (!isDenied(thrown) || !(await isKnownDirectory())) throw thrown;
+        return undefined;
+      });
+  if (object === undefined) return (await hasEntries(name, access)) ? directory : undefined;
+  // Some programs mark a directory with an empty object of its name. Credentials that may not list still read an empty file.
+  return object.status.bytes === 0 && (await isKnownDirectory()) ? directory : object.status;
+}
+
+/** Removes markers last, from the inside out, because a store with real directories removes only empty ones. */
+async function removeAll(names: readonly string[], { service, signal }: Access): Promise<void> {
+  const objects = names.filter((name) => !isBucket(name));
+  const levels = Map.groupBy(objects, (name) => (name.endsWith("/") ? name.split("/").length : Infinity));
+  for (const [, level] of [...levels].sort(([a], [b]) => b - a))
+    await inParallel(level, (name) => service.remove(name, signal));
+}
+
+/** Writes the marker of a directory. A missing directory stays missing. */
+async function checkWritable(directory: string, access: Access): Promise<void> {
+  if (isBucket(directory)) return;
+  const exists = await hasEntries(directory, access);
+  await access.service.mark(directory, access.signal);
+  // A marker that cannot be removed changes no rows.
+  if (!exists) await access.service.remove(`${directory}/`).catch(() => undefined);
+}
+
+/** Deletes a similar name that does not exist. The store applies its policy to that request, too. */
+async function checkRemovable(name: string, { service, signal }: Access): Promise<void> {
+  const similar = uniqueName(name, randomUUID());
+  await service.remove(similar, signal).catch((thrown: unknown) => {
+    if (!isDenied(thrown)) throw thrown;
+    const reason = DatasetError.from(thrown).plainMessage.replace(similar, () => name);
+    throw new DatasetError(
+      "write-failed",
+      `${reason}; this write must delete objects, which requires ${service.deleteRight}`,
+    );
+  });
+}
+
+/** Groups the objects below a directory by their own directories. */
+function treeOf(url: string, objects: readonly FileEntry[]): Tree {
+  const tree = new Map<string, FileEntry[]>([["", []]]);
+  for (const object of objects) {
+    const parts = object.name.split("/");
+    const name = parts.pop() ?? "";
+    // `list` does not show a directory with an empty name either.
+    if (parts.includes("")) {
+      warnOfUnnamed(join(url, parts.slice(0, parts.indexOf("")).join("/")));
+      continue;
+    }
+    const parent = parts.reduce((above, part) => {
+      const inner = childOf(above, part);
+      if (!tree.has(inner)) tree.set(inner, []).get(above)?.push({ name: part, kind: "directory" });
+      return inner;
+    }, "");
+    if (name !== "") tree.get(parent)?.push({ ...object, name });
+  }
+  // `list` decides what a directory means while it is written.
+  return new Map([...tree].filter(([, entries]) => !entries.some(({ name }) => isClaim(name) || isPending(name))));
+}
+
+async function hasEntries(directory: string, access: Access): Promise<boolean> {
+  return (await listAll(directory, { reach: "any" }, access)).length > 0;
+}
+
+/** Keeps the directory as it is, because `a//b` and `a/b` are different keys. */
+function join(directory: string, name: string): string {
+  return name === "" ? directory : `${directory.replace(/\/$/, "")}/${name}`;
+}
+
+function warnOfUnnamed(url: string): void {
+  const prefix = `${url.replace(/\/$/, "")}//`;
+  warnOnce(
+    "TUTTI_DROPPED_DATA",
+    `objects whose names start with ${prefix} are not read; rename them to names with a single slash`,
+  );
+}
+
+async function listNamed(directory: string, access: Access): Promise<readonly FileEntry[]> {
+  const entries = await listAll(directory, { reach: "direct" }, access);
+  if (entries.some(({ name, kind }) => name === "" && kind === "directory"))
+    warnOfUnnamed(access.service.urlOf(directory));
+  // An object with the name of the directory itself only marks that it exists.
+  const named = entries.filter(({ name }) => name !== "");
+  if (named.length > 0 && named.every(({ name }) => isPending(name))) {
+    throw new DatasetError(
+      "unreadable",
+      `${access.service.urlOf(directory)} is being written, or its writer failed; if it failed, write it again`,
+    );
+  }
+  return named;
+}
+
+/** Returns the entries that a directory had before its writer began, or has after it. */
+async function listCommitted(
+  directory: string,
+  access: Access,
+  { mayDescend }: { readonly mayDescend: boolean },
+): Promise<Tree> {
+  const output = directory.replace(/\/$/, "");
+  const isDeep = (state: OutputState | undefined): boolean =>
+    state?.surplus.some((name) => name.includes("/")) === true;
+  for (let before: OutputState | undefined; ;) {
+    const entries = await (isDeep(before)
+      ? listAll(directory, { reach: "deep" }, access)
+      : listNamed(directory, access));
+    if (!isDeep(before) && !entries.some(({ name }) => isClaim(name))) return new Map([["", entries]]);
+    const claim = await findClaim(access.service, output, access.signal);
+    const state = claim?.state;
+    // The caller would list inner directories later, without this claim.
+    if (claim !== undefined && (state?.isWhole !== true || (isDeep(state) && !mayDescend)))
+      throw beingCommitted(access.service.urlOf(output), claim.staleAt);
+    // A state applies to a listing only if it held before and after the listing.
+    if (state !== undefined && isDeepStrictEqual(state, before)) {
+      const surplus = new Set(state.surplus);
+      const kept = entries.filter(({ name }) => !isClaim(name) && !surplus.has(name));
+      return isDeep(state)
+        ? treeOf(
+            access.service.urlOf(directory),
+            kept.filter(({ name }) => !isPending(name)),
+          )
+        : new Map([["", kept]]);
+    }
+    before = state;
+  }
+}
+
+/** Reads the claims of the outputs of which some directories are partitions. */
+async function claimsAbove(
+  directories: readonly string[],
+  access: Access,
+): Promise<readonly (OutputState & { readonly output: string; readonly staleAt: Date })[]> {
+  const outputs = new Set(directories.flatMap(partitionsUpFrom).map((name) => path.posix.dirname(name)));
+  const lists = await inParallel(outputs, async (output) => {
+    if (isBucket(output)) return [];
+    const claim = await findClaim(access.service, output, access.signal).catch((thrown: unknown) => {
+      // Credentials may be limited to the directory that the caller named.
+      if (!(thrown instanceof DatasetError && thrown.code === "unreadable")) throw thrown;
+    });
+    return claim?.state === undefined ? [] : [{ ...claim.state, output, staleAt: claim.staleAt }];
+  });
+  return lists.flat();
+}
+
+async function surplusIn(directory: string, access: Access): Promise<readonly string[]> {
+  const inner = directory.replace(/\/$/, "");
+  return (await claimsAbove([inner], access)).flatMap(({ output, surplus, isWhole, staleAt }) => {
+    const prefix = `${inner.slice(output.length + 1)}/`;
+    const own = surplus.filter((name) => name.startsWith(prefix));
+    if (own.length > 0 && !isWhole) throw beingCommitted(access.service.urlOf(output), staleAt);
+    return own.map((name) => name.slice(prefix.length));
+  });
+}
+
+async function uncommittedAmong(names: readonly string[], access: Access): Promise<readonly string[]> {
+  const listed = new Set(names);
+  const directories = new Set(names.map((name) => path.posix.dirname(name)));
+  return (await claimsAbove([...directories], access)).flatMap(({ output, surplus, lacksSuccess, staleAt }) => {
+    const own = surplus.map((name) => `${output}/${name}`).filter((name) => listed.has(name));
+    // This is an overwrite. The listing may be older than its claim, and lack the files that replace these.
+    if (own.length > 0 && lacksSuccess) throw beingCommitted(access.service.urlOf(output), staleAt);
+    return own;
+  });
+}
+
+function beingCommitted(output: string, staleAt: Date): DatasetError {
+  const what = `${output} is being committed, or its writer failed during the commit`;
+  const repair = `write it again after ${staleAt.toISOString()}, which removes the leftover files, or remove the directory`;
+  return new DatasetError("unreadable", `${what}; if it failed, ${repair}`);
+}
+
+/** Returns the entries of all pages, with names relative to the directory. */
+async function listAll(
+  directory: string,
+  request: Pick<PageRequest, "reach" | "after">,
+  { service, signal }: Access,
+): Promise<readonly FileEntry[]> {
+  const { host, key } = splitName(directory);
+  const prefix = key === "" || key.endsWith("/") ? key : `${key}/`;
+  // A directory can appear twice: on two pages, or as a folder and as a prefix.
+  const all = new Map<string, FileEntry>();
+  let token: string | undefined;
+  do {
+    const page = await service.listPage(`/${host}/`, { ...request, prefix, token, signal });
+    for (const entry of page.entries) {
+      const name = entry.name.slice(prefix.length);
+      all.set(entry.kind + name, { ...entry, name: entry.kind === "directory" ? name.replace(/\/$/, "") : name });
+    }
+    token = page.next;
+  } while (token !== undefined && (request.reach !== "any" || all.size === 0));
+  return [...all.values()];
+}

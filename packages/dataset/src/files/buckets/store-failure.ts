@@ -1,0 +1,29 @@
+import { DatasetError, type DatasetErrorCode } from "../../base/dataset-error.ts";
+
+interface Rejection {
+  readonly status: number;
+  /** The code and the message of the store. Each may be empty. */
+  readonly reasons: readonly string[];
+  readonly isWrite: boolean;
+  /** The remedy for the statuses 401 and 403. undefined: the reason says all. */
+  readonly remedy: string | undefined;
+}
+
+/** Returns the error for a rejected request. It names the object and the reason, never the credentials. */
+export function storeFailure(url: string, { status, reasons, isWrite, remedy }: Rejection): DatasetError {
+  let code: DatasetErrorCode = isWrite ? "write-failed" : "unreadable";
+  if (status === 404) code = "not-found";
+  if (status === 412) code = "output-exists";
+  const what = `${url}: the store responded with ${status} ${reasons.filter(Boolean).join(": ")}`.trimEnd();
+  if (status !== 401 && status !== 403) return new DatasetError(code, what);
+  return new DeniedError(code, remedy === undefined ? what : `${what.replace(/\.$/, "")}; ${remedy}`);
+}
+
+class DeniedError extends DatasetError {
+  static override readonly name: string = DatasetError.name;
+}
+
+/** True for the error of a request that the store has denied. */
+export function isDenied(thrown: unknown): boolean {
+  return thrown instanceof DeniedError;
+}

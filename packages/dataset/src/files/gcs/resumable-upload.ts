@@ -1,0 +1,48 @@
+import { createBackoff } from "@tutti/stdx";
+import { DatasetError } from "../../base/dataset-error.ts";
+import type { Signal, Upload } from "../buckets/object-service.ts";
+import { storeRetries } from "../buckets/store-request.ts";
+import { callGcs, uploadOf } from "./gcs-client.ts";
+
+/** Starts an upload. A part can be sent again, because the service ignores the bytes that it has already stored. */
+export async function startResumable(name: string, signal: Signal): Promise<Upload> {
+  const start = uploadOf(name, { uploadType: "resumable" });
+  const { location = "" } = (await callGcs(name, { ...start, body: "", signal })).headers;
+  // Only the parameters of the session are used, so that the token goes to no other server.
+  const session = { ...start, query: Object.fromEntries(URL.parse(location)?.searchParams ?? []) };
+  let storedBytes = 0;
+  let isOpen = true;
+
+  const send = async (part: Buffer, isLast: boolean): Promise<void> => {
+    const [first, end] = [storedBytes, storedBytes + part.length];
+    const backoff = createBackoff(storeRetries, { signal });
+    for (;;) {
+      const body = part.subarray(storedBytes - first);
+      const range = body.length === 0 ? "*" : `${storedBytes}-${end - 1}`;
+      const headers = { "content-range": `bytes ${range}/${isLast ? end : "*"}` };
+      const response = await callGcs(name, { ...session, method: "PUT", headers, body, signal }, [308]);
+      if (isLast && response.status !== 308) return;
+      // The service may have stored only the start of the part.
+      const before = storedBytes;
+      storedBytes = Number(/^bytes=0-(\d+)$/.exec(response.headers.range ?? "")?.[1] ?? -1) + 1;
+      if (!isLast && storedBytes === end) return;
+      if (storedBytes < before || storedBytes > end || (storedBytes === before && !(await backoff.wait()))) {
+        const what = `the store has kept ${storedBytes} of ${end} uploaded bytes; write it again`;
+        throw new DatasetError("write-failed", `gs:/${name}: ${what}`);
+      }
+    }
+  };
+  return {
+    append: (part) => send(part, false),
+    async complete(rest) {
+      await send(rest, true);
+      isOpen = false;
+    },
+    async abort() {
+      if (!isOpen) return;
+      isOpen = false;
+      // If this fails, the session expires after a week.
+      await callGcs(name, { ...session, method: "DELETE", body: "" }, [499]).catch(() => undefined);
+    },
+  };
+}

@@ -1,0 +1,94 @@
+import { DatasetError } from "../../base/dataset-error.ts";
+import type { ObjectService, Page, PageRequest } from "../buckets/object-service.ts";
+import type { FileEntry } from "../file-access.ts";
+import { statusIn, tagOf } from "../file-version.ts";
+import { elementsOf, textIn } from "../text-in.ts";
+import { copyObject } from "./copy-object.ts";
+import { startMultipart, writeS3 } from "./multipart-upload.ts";
+import { callS3, openS3, parseS3Name, s3Failure, s3Stores } from "./s3-client.ts";
+
+const writerHeader = "x-amz-meta-tutti-writer";
+
+/** AWS, and the stores that speak the protocol of S3. A name is `/bucket/key`, or `/profile@bucket/key`. */
+export const s3Service: ObjectService = {
+  urlOf: (name) => `s3:/${name}`,
+  deleteRight: "s3:DeleteObject",
+  failure: s3Failure,
+  async look(name, signal) {
+    const response = await callS3(name, { method: "HEAD", signal });
+    const { status, headers } = response;
+    if (status === 404) return undefined;
+    if (status !== 200) throw s3Failure(name, response, false);
+    return { status: statusIn(headers), version: String(headers.etag), writer: headers[writerHeader] };
+  },
+  open: openS3,
+  listPage,
+  async put(name, body, signal) {
+    await writeS3(name, { method: "PUT", body, signal });
+  },
+  putIf({ name, content, expected, writer }, signal) {
+    const condition = expected === undefined ? { "if-none-match": "*" } : { "if-match": expected };
+    return callS3(name, { method: "PUT", headers: { ...condition, [writerHeader]: writer }, body: content, signal });
+  },
+  async conditionsAt(name) {
+    const { endpoint, conditions } = await s3Stores.get(parseS3Name(name).profile);
+    return endpoint === undefined ? undefined : conditions;
+  },
+  async startUpload(name, signal) {
+    const upload = await startMultipart(name, signal);
+    return {
+      append: (body) => upload.append({ body }),
+      async complete(body) {
+        if (body.length > 0) await upload.append({ body });
+        await upload.complete();
+      },
+      abort: () => upload.abort(),
+    };
+  },
+  async mark(directory, signal) {
+    const response = await callS3(`${directory}/`, { method: "PUT", body: "", signal });
+    if (response.status >= 300) throw s3Failure(`${directory}/`, response, true);
+  },
+  copy: copyObject,
+  async remove(name, signal) {
+    const response = await callS3(name, { method: "DELETE", signal });
+    // Some stores report a missing object.
+    if (response.status >= 300 && response.status !== 404) throw s3Failure(name, response, true);
+  },
+};
+
+async function listPage(bucket: string, { prefix, reach, after, token, signal }: PageRequest): Promise<Page> {
+  const query = {
+    "list-type": "2",
+    "encoding-type": "url",
+    prefix,
+    delimiter: reach === "deep" ? undefined : "/",
+    "max-keys": reach === "any" ? "1" : undefined,
+    "start-after": after,
+    "continuation-token": token,
+  };
+  const response = await callS3(bucket, { query, signal });
+  if (response.status >= 300) throw s3Failure(bucket, response, false);
+  const xml = response.body.toString();
+  const keyIn = (part: string, tag: string): string => decodeURIComponent(textIn(part, tag).replaceAll("+", " "));
+  const files = elementsOf(xml, "Contents").map((part): FileEntry => {
+    const status = {
+      bytes: Number(textIn(part, "Size")),
+      modifiedMs: Date.parse(textIn(part, "LastModified")),
+      tag: tagOf(textIn(part, "ETag")),
+    };
+    return { name: keyIn(part, "Key"), kind: "file", status: { kind: "file", ...status } };
+  });
+  const directories = elementsOf(xml, "CommonPrefixes").map((part): FileEntry => ({
+    name: keyIn(part, "Prefix"),
+    kind: "directory",
+  }));
+  const entries = [...files, ...directories];
+  const isComplete = textIn(xml, "IsTruncated") !== "true" || (reach === "any" && entries.length > 0);
+  const next = isComplete ? undefined : textIn(xml, "NextContinuationToken");
+  if (next === "") {
+    const what = "the store truncated a listing without a continuation token; it must support ListObjectsV2";
+    throw new DatasetError("unreadable", `s3:/${bucket}${prefix.slice(0, -1)}: ${what}`);
+  }
+  return { entries, next };
+}

@@ -1,0 +1,86 @@
+import { expect, test, vi } from "vitest";
+import { azureService } from "../../../src/files/azure/azure-service.ts";
+import { findAzureSettings } from "../../../src/files/azure/azure-settings.ts";
+import { createObjectStore } from "../../../src/files/buckets/object-store.ts";
+import { scriptStore } from "../buckets/script-store.ts";
+import type { Reply } from "../buckets/serve-replies.ts";
+
+const files = createObjectStore(azureService);
+const script = await scriptStore((address) => ({
+  AZURE_STORAGE_SERVICE_ENDPOINT: address,
+  AZURE_STORAGE_ACCOUNT: "shop",
+  AZURE_STORAGE_SAS_TOKEN: "?sp=r&sig=secret%2B",
+}));
+const failure = (status: number, code: string): Reply => [status, "", { "x-ms-error-code": code }];
+const page = (blobs: string, next: string = ""): Reply => [
+  200,
+  `<EnumerationResults><Blobs>${blobs}</Blobs><NextMarker>${next}</NextMarker></EnumerationResults>`,
+];
+const folder = (name: string): string =>
+  `<Blob><Name>${name}</Name><Properties><ResourceType>directory</ResourceType></Properties></Blob>`;
+const copied = (status: string, source: string = "a"): Reply => [
+  200,
+  "",
+  { etag: "1", "x-ms-copy-status": status, "x-ms-copy-source": `http://127.0.0.1/lake/${source}` },
+];
+const copy = (): Promise<void> => files.copyAll([{ from: "/lake/a", to: "/lake/b" }]);
+
+test("a listing continues after empty pages and throttling, and decodes its names", async () => {
+  const seen = script(
+    page("", "a"),
+    failure(503, "ServerBusy"),
+    page(`${folder("in/sub")}<Blob><Name>in/&apos;&#xD;&amp;lt;%41</Name></Blob>`, "b"),
+    page('<BlobPrefix><Name>in/sub/</Name></BlobPrefix><Blob><Name Encoded="true">in%2F%EF%BF%BE</Name></Blob>'),
+  );
+  expect((await files.list("/lake/in")).map(({ name }) => name)).toEqual(["sub", "'\r&lt;%41", "\ufffe"]);
+  expect(seen.map(({ url }) => url.searchParams.get("marker"))).toEqual([null, "a", "a", "b"]);
+  expect(seen[0]?.url.searchParams.get("sig")).toBe("secret+");
+});
+
+test("real directories are removed after their entries", async () => {
+  const isFolder: Reply = [200, "", { "x-ms-meta-hdi_isfolder": "true" }];
+  const listing = page(`${folder("a/b")}${folder("a/b/c")}<Blob><Name>a/b/c/x</Name></Blob>`);
+  const seen = script(listing, [202], isFolder, [202], isFolder, [202], [202]);
+  await files.remove("/lake/a");
+  const removed = seen.filter(({ method }) => method === "DELETE").map(({ url }) => url.pathname);
+  expect(removed).toEqual(["/lake/a/b/c/x", "/lake/a/b/c", "/lake/a/b", "/lake/a"]);
+});
+
+test("a copy that fails in the background is an error", async () => {
+  script(copied("pending"), copied("failed"));
+  await expect(copy()).rejects.toThrow("the copy to az://lake/b has failed");
+});
+
+test("a copy joins one from the same source, and replaces any other blob", async () => {
+  const joined = script(failure(409, "BlobAlreadyExists"), copied("pending"), copied("success"));
+  await copy();
+  expect(joined.map(({ method }) => method)).toEqual(["PUT", "HEAD", "HEAD"]);
+  const replaced = script(failure(409, "BlobAlreadyExists"), copied("success", "other"), copied("success"));
+  await copy();
+  expect(replaced[2]?.headers["if-match"]).toBe("1");
+});
+
+test("without the library a public container is read, and a hidden one names the package", async () => {
+  vi.stubEnv("AZURE_STORAGE_SAS_TOKEN", undefined);
+  script([200, "", { "content-length": 3 }], failure(404, "ResourceNotFound"));
+  expect(await files.look("/open/a")).toMatchObject({ bytes: 3 });
+  await expect(files.look("/lake/a")).rejects.toThrow("npm install @azure/identity");
+});
+
+test("the variables apply only to their own account, and only hosts of Azure are accepted", async () => {
+  vi.stubEnv(
+    "AZURE_STORAGE_CONNECTION_STRING",
+    "AccountName=shop;AccountKey=a2V5==;EndpointSuffix=core.chinacloudapi.cn",
+  );
+  const own = await findAzureSettings("");
+  expect(own.endpoint).toBe("https://shop.blob.core.chinacloudapi.cn");
+  expect(await own.logIn()).toEqual({ kind: "key", secret: "a2V5==" });
+  const other = await findAzureSettings("other.dfs.core.windows.net");
+  expect(other.endpoint).toBe("https://other.blob.core.windows.net");
+  await expect(other.logIn()).rejects.toThrow("no Azure credentials found");
+  await expect(findAzureSettings("shop.dfs.elsewhere.test")).rejects.toThrow("must be ACCOUNT.dfs.core.windows.net");
+});
+
+test("a name that ends with a dot is not written", async () => {
+  await expect(files.makeDirectory("/lake/firm=Inc./day=1")).rejects.toThrow("must not end with a dot");
+});

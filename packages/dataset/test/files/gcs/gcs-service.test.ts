@@ -1,0 +1,78 @@
+import { expect, test, vi } from "vitest";
+import { createObjectStore } from "../../../src/files/buckets/object-store.ts";
+import { gcsService } from "../../../src/files/gcs/gcs-service.ts";
+import { scriptStore } from "../buckets/script-store.ts";
+import type { Reply } from "../buckets/serve-replies.ts";
+
+const files = createObjectStore(gcsService);
+const script = await scriptStore((address) => ({
+  CLOUDSDK_API_ENDPOINT_OVERRIDES_STORAGE: `${address}/storage/v1/`,
+  CLOUDSDK_AUTH_ACCESS_TOKEN: "secret",
+}));
+const started: Reply = [200, "", { location: "http://127.0.0.1/?upload_id=7" }];
+
+test("a listing continues after empty pages and throttling", async () => {
+  const seen = script(
+    [200, { nextPageToken: "a+=" }],
+    [429],
+    [200, { prefixes: ["in/sub/"], nextPageToken: "b" }],
+    [200, { items: [{ name: "in/x", size: "3", generation: "9007199254740993" }], prefixes: ["in/sub/"] }],
+  );
+  expect(await files.list("/lake/in")).toMatchObject([
+    { name: "sub", kind: "directory" },
+    { name: "x", status: { bytes: 3, tag: "9007199254740993" } },
+  ]);
+  expect(seen.map(({ url }) => url.searchParams.get("pageToken"))).toEqual([null, "a+=", "a+=", "b"]);
+  expect(seen[0]?.headers.authorization).toBe("Bearer secret");
+});
+
+test("an upload continues at the last byte that the service has stored", async () => {
+  const seen = script(started, [308, "", { range: "bytes=0-1" }], [308, "", { range: "bytes=0-3" }], [200]);
+  const upload = await gcsService.startUpload("/lake/a", undefined);
+  await upload.append(Buffer.from("abcd"));
+  await upload.complete(Buffer.alloc(0));
+  await upload.abort?.();
+  expect(seen.slice(1).map(({ headers, body }) => [headers["content-range"], String(body)])).toEqual([
+    ["bytes 0-3/*", "abcd"],
+    ["bytes 2-3/*", "cd"],
+    ["bytes */4", ""],
+  ]);
+});
+
+test("an upload fails and is canceled if the service has lost bytes", async () => {
+  const seen = script(started, [308, "", { range: "bytes=0-1" }], [308], [499]);
+  const upload = await gcsService.startUpload("/lake/a", undefined);
+  await expect(upload.append(Buffer.from("abcd"))).rejects.toThrow("kept 0 of 4");
+  await upload.abort?.();
+  expect([seen[3]?.method, seen[3]?.url.search]).toEqual(["DELETE", "?upload_id=7"]);
+});
+
+test("a copy continues until it is done", async () => {
+  const seen = script([200, { done: false, rewriteToken: "half" }], [200, { done: true }]);
+  await files.copyAll([{ from: "/lake/a", to: "/lake/b" }]);
+  expect(seen.map(({ url }) => url.search)).toEqual(["", "?rewriteToken=half"]);
+});
+
+test("a read fails if the generation changes", async () => {
+  script(...["1", "2"].map((generation): Reply => [206, "a", { etag: "same", "x-goog-generation": generation }]));
+  const reader = await files.openRead("/lake/a");
+  await reader.read(0, 1);
+  await expect(reader.read(1, 1)).rejects.toThrow("changed while");
+});
+
+test.each([
+  [401, "401 the reason; renew CLOUDSDK_AUTH_ACCESS_TOKEN"],
+  [403, "403 the reason; the account needs at least the role roles/storage.objectUser"],
+])("the status %i names its remedy", async (status, message) => {
+  script([status, { error: { message: "the reason." } }]);
+  await expect(files.makeDirectory("/lake/a")).rejects.toMatchObject({
+    message: `[write-failed] gs://lake/a/: the store responded with ${message}`,
+  });
+});
+
+test("without the library a public bucket is read, and a private one names the package", async () => {
+  vi.stubEnv("CLOUDSDK_AUTH_ACCESS_TOKEN", undefined);
+  script([200, { size: "3" }], [401]);
+  expect(await files.look("/open/a")).toMatchObject({ bytes: 3 });
+  await expect(files.look("/lake/a")).rejects.toThrow("npm install google-auth-library");
+});
