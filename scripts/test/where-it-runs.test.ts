@@ -24,7 +24,7 @@ const onSpark = (file: string, name: string): Evidence => [
 ];
 
 const store = (suite: string, sparkTest?: string): readonly (readonly Evidence[])[] => [
-  [[`connectors/test/${suite}/main.ts`, "checkStore(", suite]],
+  [[`connectors/test/${suite}/main.ts`, "Store(", suite]],
   [["connectors/test/interop/check-store.ts", "although a worker is killed", suite]],
   [
     sparkTest === undefined
