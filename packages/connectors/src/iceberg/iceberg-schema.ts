@@ -86,9 +86,11 @@ export function storedAsOf({
       (above, name) => above && partsOf(above.type).find((part) => part.name === name),
       root,
     );
-    if (field === undefined || !("id" in field)) return undefined;
+    if (field === undefined) return undefined;
+    const part = { name: field.name, isUuid: field.type === "uuid" };
+    if (!("id" in field)) return part;
     return {
-      name: field.name,
+      ...part,
       fieldId: field.id,
       defaultValue: field["initial-default"] === undefined ? undefined : () => defaultText(field),
       chooseName(stored) {

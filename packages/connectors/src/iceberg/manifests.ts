@@ -14,6 +14,9 @@ export interface Manifest {
   readonly sequence_number?: bigint;
   readonly added_files_count?: number | null;
   readonly existing_files_count?: number | null;
+  /** The names of the same two fields from older writers. */
+  readonly added_data_files_count?: number | null;
+  readonly existing_data_files_count?: number | null;
   readonly partitions?: readonly PartitionSummary[] | null;
   readonly key_metadata?: Buffer | null;
 }
@@ -130,7 +133,10 @@ export async function readManifest(
 
 /** 0: none, or the list does not say. */
 export function fileCountOf(manifest: Manifest): number {
-  return (manifest.added_files_count ?? 0) + (manifest.existing_files_count ?? 0);
+  return (
+    (manifest.added_files_count ?? manifest.added_data_files_count ?? 0) +
+    (manifest.existing_files_count ?? manifest.existing_data_files_count ?? 0)
+  );
 }
 
 function liveFileOf({ data_file: file, sequence_number: sequence }: Entry, manifest: Manifest): LiveFile {

@@ -86,3 +86,24 @@ export async function checkFiles({ check, tutti, written, python, read }: Iceber
     }
   });
 }
+
+/** Checks the way from the columns of a data file to those of its table. */
+export async function checkProjection({ check, written, read }: IcebergTrial): Promise<void> {
+  await check("fields whose stored names differ only in case keep their own values", async () => {
+    const options = await written(`
+      data = pa.table({"a": [1], "A": [2], "s": [{"x": 3, "X": 4}]})
+      table = create(data.schema)
+      table.append(data)
+      table.update_schema().rename_column("A", "b").rename_column("s.X", "y").commit()`);
+    deepStrictEqual(await read(options).collect(), [{ a: 1n, b: 2n, s: { x: 3n, y: 4n } }]);
+  });
+  await check("a UUID may be plain bytes, and a partition value wins over a column without an id", async () => {
+    const options = await written(`
+      data = pa.table({"flag": [True], "id": pa.array([bytes(range(240, 256))], pa.uuid())})
+      table = create(data.schema, [("flag", "identity")])
+      table.append(data)
+      table.transaction().set_properties({"schema.name-mapping.default": table.schema().name_mapping.model_dump_json()}).commit_transaction()
+      pq.write_table(pa.table({"flag": [False], "id": data["id"].cast(pa.binary(16))}), table.scan().plan_files()[0].file.file_path)`);
+    deepStrictEqual(await read(options).collect(), [{ flag: true, id: "f0f1f2f3-f4f5-f6f7-f8f9-fafbfcfdfeff" }]);
+  });
+}

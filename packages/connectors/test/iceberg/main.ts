@@ -10,7 +10,7 @@ import { chooseNames, createTally } from "@tutti/testkit";
 import { startS3 } from "../../../dataset/test/files/s3/start-s3.ts";
 import { icebergTable } from "../../src/iceberg/index.ts";
 import { checkStore } from "../interop/check-store.ts";
-import { checkFiles } from "./check-files.ts";
+import { checkFiles, checkProjection } from "./check-files.ts";
 import { checkReads } from "./check-reads.ts";
 import { checkCatalog, checkSpark } from "./check-servers.ts";
 import { startPyiceberg, type IcebergTrial } from "./iceberg-trial.ts";
@@ -45,6 +45,7 @@ const parts: Readonly<Record<string, () => Promise<void>>> = {
     await python("use_files(root)", { root });
     await checkReads(trial);
     await checkFiles(trial, root);
+    await checkProjection(trial);
   },
   async s3() {
     const s3 = await startS3("lake");

@@ -10,8 +10,6 @@ export interface ParquetFooter {
   /** Equal for equal trees. */
   readonly signature: string;
   readonly columns: readonly StoredNode[];
-  /** The names of columns and nested fields by their ids. Empty: the file has no ids. */
-  readonly namesById: ReadonlyMap<number, string>;
 }
 
 type FooterFile = Omit<ScanFile, "remote">;
@@ -41,7 +39,6 @@ export async function parquetFooters(
       const footer = known.get(signature) ?? {
         signature,
         columns: parquetTree(await engine.columns(`FROM ${readCall([first])}`), rows, keysOf(first)),
-        namesById: new Map(rows.flatMap(({ 0: name, 7: id }) => (id === null ? [] : [[id, name] as const]))),
       };
       known.set(signature, footer);
       for (const source of same) {

@@ -51,7 +51,7 @@ export function parquetTree(
     return { row, children: Array.from({ length: row[1] ?? 0 }, take) };
   };
   const { children } = take();
-  const nodes = columns.map(({ name, type }, index) => described(plainNode(name, type), children[index], { keys }));
+  const nodes = columns.map(({ name, type }, index) => identified(plainNode(name, type), children[index], { keys }));
   return withIntervals(nodes, JSON.parse(keys[sparkSchemaKey] ?? "{}") as SparkType);
 }
 
@@ -63,6 +63,10 @@ interface Place {
   readonly isItem?: boolean;
 }
 
+function identified(node: StoredNode, element: Element | undefined, place: Place): StoredNode {
+  return { ...described(node, element, place), fieldId: element?.row[7] ?? undefined };
+}
+
 /** Follows the backward-compatibility rules for lists in Parquet's LogicalTypes.md. */
 function described(node: StoredNode, element: Element | undefined, place: Place): StoredNode {
   if (element === undefined) return node;
@@ -71,7 +75,7 @@ function described(node: StoredNode, element: Element | undefined, place: Place)
   const [child, second] = element.children;
   const withParts = (own: readonly Element[], inner: Place = { keys }): StoredNode => ({
     ...node,
-    parts: node.parts.map((part, index) => described(part, own[index], inner)),
+    parts: node.parts.map((part, index) => identified(part, own[index], inner)),
   });
   if (repetition === "REPEATED" && !isItem && node.kind === "array")
     return withParts([element], { ...place, isItem: true });
@@ -89,7 +93,7 @@ function described(node: StoredNode, element: Element | undefined, place: Place)
   if (second !== undefined) return withParts(element.children);
   if (annotation === "LIST") return described(node, child, { keys, list: name });
   if (isItem && annotation === null && engineType === `${child.row[5]}[]`) {
-    const inner = described(node, child, { keys });
+    const inner = identified(node, child, { keys });
     const isStruct = list === undefined || name === "array" || name === `${list}_tuple` || child.row[2] === "REPEATED";
     return isStruct ? { ...node, kind: "struct", isUnwrapped: true, parts: [{ ...inner, name: child.row[0] }] } : inner;
   }

@@ -18,6 +18,8 @@ export interface StoredNode {
   readonly parts: readonly StoredNode[];
   /** The type in which the engine reads it. */
   readonly engineType: DuckDBType;
+  /** Parquet's field id. */
+  readonly fieldId?: number | undefined;
   /** True for the one-field struct of a legacy list. The engine returns the field in its place. */
   readonly isUnwrapped?: boolean;
   /** True for a timestamp of 96 bits. Spark, Hive and Impala store instants in them. */

@@ -20,27 +20,35 @@ export interface FileLayout {
   readonly storedNameOf: (field: Field) => string | undefined;
   readonly storedNames: readonly string[];
   readonly isParquet: boolean;
+  /** True if the columns have field ids. */
+  readonly hasIds?: boolean;
 }
 
 /** `file`: a file with this schema, for errors. */
 export function parquetLayout(
-  { columns: stored, namesById }: ParquetFooter,
+  { columns: stored }: ParquetFooter,
   {
     storedAs,
     positionColumn,
     file,
   }: { readonly positionColumn: string | undefined; readonly storedAs: FileScan["storedAs"]; readonly file: string },
 ): FileLayout {
+  const hasIds = stored.some(({ fieldId }) => fieldId !== undefined);
   const indexIn: StoredRules["indexIn"] = (fields, path) => {
     const { name = path.at(-1), fieldId, chooseName } = storedAs?.(path) ?? {};
-    if (fieldId !== undefined && namesById.size > 0) return indexOfStored(fields, namesById.get(fieldId));
+    if (fieldId !== undefined && hasIds) return fields.findIndex((field) => field.fieldId === fieldId);
     return indexOfStored(fields, chooseName === undefined ? name : chooseName(fields.map((field) => field.name)));
   };
   const valueIfAbsent: StoredRules["valueIfAbsent"] = (field, path) => {
     const text = storedAs?.(path)?.defaultValue?.();
     return text === undefined ? undefined : valueOfString(sqlText(text), field, false);
   };
-  const rules = { ...wideningRules(file), isDeclared: true, indexIn, valueIfAbsent };
+  const widening = wideningRules(file);
+  const cast: StoredRules["cast"] = (sql, types, path) =>
+    types.from.kind === "binary" && storedAs?.(path)?.isUuid === true
+      ? `hex(${sql})::UUID::VARCHAR`
+      : widening.cast(sql, types, path);
+  const rules = { ...widening, isDeclared: true, indexIn, valueIfAbsent, cast };
   // The aliases keep a stored column from hiding a virtual column of the same name.
   const aliases = stored.map((_, index) => `s${index}`).join(", ");
   return {
@@ -52,6 +60,7 @@ export function parquetLayout(
     storedNameOf: ({ name }) => stored[indexIn(stored, [name], [])]?.name,
     storedNames: stored.map(({ name }) => name),
     isParquet: true,
+    hasIds,
   };
 }
 

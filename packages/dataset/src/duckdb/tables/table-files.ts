@@ -119,7 +119,9 @@ async function withLayouts(
     layouts.set(key, layout);
     if (file.partitionValueOf === undefined) return { ...file, layout };
     const absent = columns.flatMap((field) => {
-      const text = layout.storedNameOf(field) === undefined ? file.partitionValueOf?.(field.name) : undefined;
+      // In Iceberg, the partition wins over a column that only its name identifies.
+      const isStored = layout.hasIds === true && layout.storedNameOf(field) !== undefined;
+      const text = isStored ? undefined : file.partitionValueOf?.(field.name);
       return text === undefined ? [] : [[field.name, text] as const];
     });
     return { ...file, layout, constants: { ...Object.fromEntries(absent), ...file.constants } };

@@ -182,6 +182,8 @@ export interface StoredName {
   readonly chooseName?: (stored: readonly string[]) => string | undefined;
   /** Returns the value in files that lack the field, spelled as a constant of a file. @internal */
   readonly defaultValue?: (() => string) | undefined;
+  /** True if the string is a UUID, which some files store as 16 plain bytes. @internal */
+  readonly isUuid?: boolean;
 }
 
 /** A data file of a table. */
