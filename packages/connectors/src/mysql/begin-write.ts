@@ -29,7 +29,7 @@ export async function beginWrite(
     for (const spool of spools.values()) await spool.close();
   };
   return {
-    schema: plan.columns.map(({ field }) => ({ ...field, nullable: !plan.key.includes(field.name) })),
+    schema: plan.columns.map(({ field }) => ({ ...field, nullable: field.nullable && !plan.key.includes(field.name) })),
     isLocal: true,
     part: undefined,
     async write(batches, _, { attemptId }) {

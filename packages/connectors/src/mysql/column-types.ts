@@ -13,7 +13,9 @@ export interface ServerColumn {
   /** A condition that is true if `type` holds the value. undefined: it holds all values. */
   readonly fitsSql?: string;
   /** The row of `SHOW FULL COLUMNS`. undefined: the source is a query. */
-  readonly declared: Readonly<Record<"Field" | "Type" | "Extra", string> & { Collation: string | null }> | undefined;
+  readonly declared:
+    | Readonly<Record<"Field" | "Type" | "Null" | "Extra", string> & { Collation: string | null }>
+    | undefined;
 }
 
 export async function columnsOf(session: Session, { from, table }: CheckedOptions): Promise<readonly ServerColumn[]> {

@@ -131,8 +131,7 @@ function upsertSql({ columns, key }: PlannedWrite): string {
   });
   const stored = columns.filter(({ isGenerated }) => isGenerated !== true).map(({ field }) => field.name);
   const first = quoted(key.find((name) => stored.includes(name)) ?? stored[0] ?? "");
-  const updates = stored
-    .filter((name) => !key.includes(name))
-    .map((name) => `, ${quoted(name)} = VALUES(${quoted(name)})`);
+  // The key is assigned, too, or else `ON UPDATE CURRENT_TIMESTAMP` would change it.
+  const updates = stored.map((name) => `, ${quoted(name)} = VALUES(${quoted(name)})`);
   return `ON DUPLICATE KEY UPDATE ${first} = IF(~0 + (${differences.join(" OR ")}), ${first}, NULL)${updates.join("")}`;
 }

@@ -71,8 +71,13 @@ function filterSql(filter: TableFilter, columns: readonly ServerColumn[]): strin
   if (type.kind !== "string") return compare(sql);
   // Strings with equal bytes are equal in every collation, so that equality can use the column's index.
   const strings = values as readonly string[];
-  const isStorable = declared?.Collation?.startsWith("utf8mb4") === true || /^[ -~]*$/.test(strings.join(""));
-  if (["=", "IN"].includes(operator) && isStorable && /^\w*(char|text)/.test(declared?.Type ?? "")) return compare(sql);
+  if (["=", "IN"].includes(operator) && /^\w*(char|text)/.test(declared?.Type ?? "")) {
+    const collation = declared?.Collation ?? "";
+    // A constant does not adopt the collation of a column that a view computes from constants.
+    if (collation.startsWith("utf8mb4"))
+      return `${sql} ${operator} (${strings.map((one) => `${hexLiteral(one)} COLLATE ${collation}`).join(", ")})`;
+    if (/^[ -~]*$/.test(strings.join(""))) return compare(sql);
+  }
   const bytes = strings.map((one) => Buffer.from(one));
   return compare(bytesSql(sql), bytes);
 }

@@ -29,6 +29,11 @@ export function codedError(thrown: unknown, serverName: string): DatasetError {
     const what = "the password is wrong, or the server needs a secure connection to check it";
     return new DatasetError("not-authorized", `${serverName}: ${what}; check password or MYSQL_PWD, and ${remedy}`);
   }
+  if (code === "MYSQL_CLEAR_PASSWORD_NOT_ENABLED")
+    return new DatasetError(
+      "not-authorized",
+      `${serverName}: this login sends the password as it is; set the option tls`,
+    );
   const message = messageOf(thrown);
   const isLost = isNetworkError(thrown) || code === "PROTOCOL_CONNECTION_LOST";
   const [, ours = "query-failed", remedy] = known.find(([numbers]) => numbers.includes(errno)) ?? [];

@@ -65,6 +65,8 @@ async function connect({ server, signal }: Access): Promise<Connection> {
     ...server.login,
     connectTimeout: connectMsMax,
     keepAliveInitialDelay: 10_000,
+    // Logins with LDAP or with the token of a cloud send the password as it is.
+    enableCleartextPlugin: server.tls !== undefined,
     flags: ["-LOCAL_FILES"],
     ...(server.tls && { ssl: { ...server.tls, rejectUnauthorized: true, verifyIdentity: true } as SslOptions }),
   }) as Client & { readonly stream: Socket };

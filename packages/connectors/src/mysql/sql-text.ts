@@ -43,10 +43,21 @@ export function subqueryOf(query: string, parameters: readonly unknown[]): strin
     throw invalidArgument(`mysqlTable: parameters must have ${count} values, one for each ?, got ${parameters.length}`);
   try {
     const replacements: Record<string, string[]> = { "?": parameters.map((one) => ` ${hexLiteral(one)} `), ";": [""] };
-    return `(\n${query.replaceAll(token, (one) => replacements[one]?.shift() ?? one)}\n) AS q`;
+    // MariaDB ignores the order of a subquery that has no limit. Only MariaDB runs this comment.
+    const limit = endsWithOrder(query) ? "/*M! LIMIT 18446744073709551615 */" : "";
+    return `(\n${query.replaceAll(token, (one) => replacements[one]?.shift() ?? one)}\n${limit}) AS q`;
   } catch (thrown) {
     throw invalidArgument(`mysqlTable: a parameter has ${(thrown as Error).message}`);
   }
+}
+
+function endsWithOrder(query: string): boolean {
+  let depth = 0;
+  const outer = query
+    .replaceAll(token, " ")
+    .split(/(?=[()])/)
+    .filter((part) => (depth += Number(part.startsWith("(")) - Number(part.startsWith(")"))) === 0);
+  return /\border\s+by\b(?!.*(?<![\w.])(limit|offset|fetch|for|lock)\b)/is.test(outer.join(""));
 }
 
 /** Returns a constant that has no character of a string, so that it is safe in every `sql_mode`. Throws `UnfitValue`. */

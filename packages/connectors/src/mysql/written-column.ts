@@ -46,8 +46,10 @@ export function writtenColumn(given: DataType, { name, type, fitsSql, declared }
   const isWide = type.kind === "decimal" && fitsSql !== undefined && ["decimal", "long", "string"].includes(given.kind);
   const isNumber = type.kind === "boolean" && given.kind !== "boolean";
   const isFlag = given.kind === "boolean" && ["byte", "short", "int"].includes(type.kind);
+  // MariaDB would store the current time for NULL.
+  const nullable = type.kind !== "timestamp" || declared?.Null !== "NO";
   return {
-    field: { name, type: isWide || isFlag ? given : isNumber ? { kind: "short" } : type, nullable: true },
+    field: { name, type: isWide || isFlag ? given : isNumber ? { kind: "short" } : type, nullable },
     typeSql: declared?.Type ?? "",
     isGenerated: /(STORED|VIRTUAL) GENERATED/.test(declared?.Extra ?? ""),
   };
@@ -75,14 +77,19 @@ function changeTestOf(typeSql: string): ((sql: string) => boolean) | undefined {
   const [, name = "", size = "0", scale] = /^(\w+)(?:\((\d+)(?:,(\d+))?)?/.exec(typeSql) ?? [];
   if (["datetime", "timestamp", "time"].includes(name)) {
     const finer = new RegExp(`\\.\\d{${size}}0*[1-9]`);
-    return (sql) => finer.test(sql);
+    // MySQL takes an empty time as midnight, and 12 as seconds.
+    return (sql) => finer.test(sql) || !sql.includes(":");
   }
   if (name === "char") return (sql) => sql.endsWith(" '");
   if (name === "binary") return (sql) => sql.length !== 2 * Number(size) + "X''".length;
+  if (name === "bit") return (sql) => sql.startsWith("-");
   if (name === "year") return (sql) => /^[1-9]\d?$/.test(sql);
   // The server takes a label in any case, or its position. It shows characters beyond U+FFFF as question marks.
-  if (name === "enum")
-    return (sql) => ![sql, sql.replaceAll(/[^\0-\uffff]/gu, "?")].some((one) => typeSql.includes(one));
+  const labels = typeSql.replaceAll(/\\./g, (pair) => ({ "\\n": "\n", "\\r": "\r" })[pair] ?? pair);
+  const isUnknown = (sql: string): boolean =>
+    ![sql, sql.replaceAll(/[^\0-\uffff]/gu, "?")].some((one) => labels.includes(one));
+  if (name === "enum") return isUnknown;
+  if (name === "set") return (sql) => sql !== "''" && sql.replaceAll(",", "','").split(",").some(isUnknown);
   if (scale === undefined || name === "decimal") return undefined;
   const stored = name === "float" ? Math.fround : Number;
   return (sql) => stored(Number(Number(sql).toFixed(Number(scale)))) !== stored(Number(sql));

@@ -39,6 +39,7 @@ const values = [
   ["mediumtext", `REPEAT('"', 70000)`, `repeat('"', 70000)`],
   ["char(3)", "''", "''"],
   ["enum('z','a')", "'a'", "'a'"],
+  ["set('z','a\nb')", "'z,a\nb'", "'z,a\nb'"],
   ["json", "'[1, 2]'", "'[1, 2]'"],
   ["blob", "X'00FF22'", "X'00FF22'"],
   ["varbinary(3)", "''", "unhex('')"],
@@ -86,6 +87,16 @@ export async function checkReads({ tutti, table, sql, check }: MysqlTrial): Prom
         .explain(),
       /pushed filters: a > "B"/,
     );
+  });
+  await check("a filter applies to the constants of a view that has another collation", async () => {
+    await sql("CREATE VIEW sizes AS SELECT IF(c = 'z', 'big', 'small') AS size FROM words");
+    for (const text of ["size = 'big'", "size in ('big', 'SMALL')"]) strictEqual(await countOf(read("sizes"), text), 2);
+  });
+  await check("the rows of a query keep its order", async () => {
+    for (const end of ["", "LIMIT 2", "-- no limit"]) {
+      const query = `SELECT a FROM (SELECT a FROM words LIMIT 9) AS w ORDER BY HEX(a) DESC ${end}`;
+      deepStrictEqual(await tutti.read.from(table({ query })).limit(2).collect(), [{ a: "ä" }, { a: "a " }]);
+    }
   });
   await check("zero dates and values beyond their type fail, unless the schema declares another type", async () => {
     for (const name of ["a", "b", "c", "d", "e", "f"])

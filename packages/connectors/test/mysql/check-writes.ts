@@ -16,6 +16,9 @@ const losses = [
   ["text CHARSET latin1", "'😀'"],
   ["binary(2)", "X'01'"],
   ["enum('a')", "'A'"],
+  ["set('a','b')", "'3'"],
+  ["bit(64)", "-1"],
+  ["time", "''"],
   ["int unsigned", "-1"],
   ["decimal(65,1)", "1.25"],
   ["double(8,1)", "1.25D"],
@@ -37,6 +40,15 @@ export async function checkWrites(trial: MysqlTrial): Promise<void> {
       await rejects(write("overwrite", `select ${value} as v${index}`, { table: "narrow" }), error, type);
     }
     deepStrictEqual(await sql("SELECT id FROM narrow"), ["7"]);
+  });
+  await check("the current time replaces neither the key of an upsert nor a NULL", async () => {
+    await sql(
+      `CREATE TABLE readings (id int, at timestamp NOT NULL DEFAULT NOW() ON UPDATE NOW(), n int, PRIMARY KEY (id, at))`,
+    );
+    const options = { table: "readings", upsertKey: ["id", "at"] };
+    for (const n of [1, 2]) await write("append", `select 1 id, timestamp '2024-01-01 00:00:00Z' at, ${n} n`, options);
+    await rejects(write("append", "select 2 id, timestamp(null) at", { table: "readings" }), /got NULL/);
+    deepStrictEqual(await sql("SELECT * FROM readings"), ["1|2024-01-01 00:00:00|2"]);
   });
   await check("views and engines without transactions are not written", async () => {
     await sql("CREATE TABLE old (id int) ENGINE = MyISAM; CREATE VIEW over_old AS SELECT * FROM old");
