@@ -7,7 +7,7 @@ import {
   changesStore,
   encodeKey,
   openStore,
-  readWhole,
+  withBody,
   withQuery,
   type StoreRequest,
 } from "../buckets/store-request.ts";
@@ -43,7 +43,7 @@ export async function placeOf(name: string): Promise<BlobPlace> {
   };
 }
 
-/** Sends a request to the Blob service, and returns the response before its body. */
+/** Sends a request to the Blob service, as `openStore` does. */
 export async function openAzure(name: string, request: StoreRequest): Promise<HttpStream> {
   // Azure may drop such a dot, which would change the value of a partition. Hadoop rejects these names, too.
   if (request.method === "PUT" && /\.(\/|$)/.test(name))
@@ -103,7 +103,7 @@ export async function callAzure(
   request: StoreRequest,
   expected: readonly (number | string)[] = [],
 ): Promise<HttpAnswer> {
-  const response = await readWhole(azureUrlOf(name), request, await openAzure(name, request));
+  const response = await withBody(await openAzure(name, request));
   if (response.status < 300 || expected.includes(response.status) || expected.includes(codeOf(response)))
     return response;
   throw azureFailure(name, response, changesStore(request));

@@ -61,6 +61,9 @@ export const azureService: ObjectService = {
     // Some programs store markers with their slash. A hierarchical namespace rejects such names.
     else if (found.status === 404) await remove(name, 400);
   },
+  async removeIf(name, version) {
+    await callAzure(name, { method: "DELETE", headers: { "if-match": version } }, [404, 412]);
+  },
 };
 
 function head(name: string, signal: Signal): Promise<HttpAnswer> {

@@ -15,7 +15,7 @@ import { splitName, type Copy, type ObjectService, type PageRequest, type Signal
 import { createObjectWriter } from "./object-writer.ts";
 import { findClaim, isClaim, isPending, type OutputState } from "./output-claim.ts";
 import { isDenied } from "./store-failure.ts";
-import { readWhole } from "./store-request.ts";
+import { withBody } from "./store-request.ts";
 
 type Tree = ReadonlyMap<string, readonly FileEntry[]>;
 
@@ -61,7 +61,7 @@ export function createObjectStore(service: ObjectService, signal?: Signal): Obje
         version,
         hasExactTags: true,
         open: (headers, isLarge = false) => service.open(name, { headers, isLarge, signal }),
-        refusal: async (response) => service.failure(name, await readWhole(url, {}, response), false),
+        refusal: async (response) => service.failure(name, await withBody(response), false),
       });
       return namingFailures(url, reader);
     },

@@ -2,7 +2,7 @@ import { DatasetError } from "../../base/dataset-error.ts";
 import { writeIf } from "./conditional-write.ts";
 import type { ObjectService } from "./object-service.ts";
 import { isDenied } from "./store-failure.ts";
-import { readWhole } from "./store-request.ts";
+import { withBody } from "./store-request.ts";
 
 /** Only one writer at a time can create this object. It exists while the files of an output change. */
 const claimName = "_tutti_publishing";
@@ -71,7 +71,7 @@ export async function findClaim(
   signal?: AbortSignal,
 ): Promise<FoundClaim | undefined> {
   const name = claimOf(output);
-  const answer = await readWhole(service.urlOf(name), {}, await service.open(name, { signal }));
+  const answer = await withBody(await service.open(name, { signal }));
   if (answer.status === 404) return undefined;
   if (answer.status !== 200) throw service.failure(name, answer, false);
   const { date = "", "last-modified": renewed = "", etag = "" } = answer.headers;
@@ -140,7 +140,8 @@ function holdClaim(service: ObjectService, output: string, first: OutputState, f
       clearInterval(timer);
       await last;
       check();
-      await service.remove(name).catch(async (thrown: unknown) => {
+      // If the response is lost, the retry may find the claim of the next writer.
+      await (service.removeIf?.(name, tag) ?? service.remove(name)).catch(async (thrown: unknown) => {
         if (!isDenied(thrown)) throw thrown;
         await write({ ...unchanged, isReleased: true });
       });

@@ -38,7 +38,7 @@ export interface Exchange {
   readonly review?: (response: HttpAnswer) => "at once" | "later" | undefined;
 }
 
-/** Sends a request with retries, and returns the response before its body. Without credentials, tries a read without a login. */
+/** Sends a request with retries. Only the body of a range arrives later. Without credentials, tries a read without a login. */
 export async function openStore(request: StoreRequest, exchange: Exchange): Promise<HttpStream> {
   const { logIn, bucket, publicBuckets, wantsLogin } = exchange;
   const hasCredentials = (): Promise<boolean> =>
@@ -68,8 +68,14 @@ async function openRetrying(
   hasLogin: boolean,
 ): Promise<HttpStream> {
   const [backoff, throttle] = [createBackoff(storeRetries, request), createBackoff(throttleRetries, request)];
+  const attempt = async (): Promise<HttpStream> => {
+    const response = await send(hasLogin);
+    // A listing that breaks off is repeated. The reader of a range continues by itself.
+    const isWhole = response.status < 300 && request.headers?.["range"] === undefined;
+    return isWhole ? { ...response, body: Readable.from([await bodyOf(response.body)]) } : response;
+  };
   for (;;) {
-    const response = await send(hasLogin).catch(async (thrown: unknown) => {
+    const response = await attempt().catch(async (thrown: unknown) => {
       if (thrown instanceof DatasetError || !(await backoff.wait()))
         throw unreachable(url, thrown, changesStore(request));
     });
@@ -86,13 +92,9 @@ async function openRetrying(
   }
 }
 
-/** Reads the body of the response to a request. */
-export async function readWhole(url: string, request: StoreRequest, response: HttpStream): Promise<HttpAnswer> {
-  try {
-    return { ...response, body: await bodyOf(response.body) };
-  } catch (thrown) {
-    throw unreachable(url, thrown, changesStore(request));
-  }
+/** Returns a response of `openStore` with its body. */
+export async function withBody(response: HttpStream): Promise<HttpAnswer> {
+  return { ...response, body: await bodyOf(response.body) };
 }
 
 export function changesStore({ method = "GET" }: StoreRequest): boolean {

@@ -2,7 +2,7 @@ import { DatasetError } from "../../base/dataset-error.ts";
 import { createKnownStores, type KnownStores } from "../buckets/known-stores.ts";
 import { splitName } from "../buckets/object-service.ts";
 import { storeFailure } from "../buckets/store-failure.ts";
-import { changesStore, openStore, readWhole, withQuery, type StoreRequest } from "../buckets/store-request.ts";
+import { changesStore, openStore, withBody, withQuery, type StoreRequest } from "../buckets/store-request.ts";
 import { openHttp, type HttpAnswer, type HttpStream } from "../http/http-client.ts";
 import { findGcsSettings, type GcsSettings } from "./gcs-settings.ts";
 
@@ -34,7 +34,7 @@ export function uploadOf(name: string, query: StoreRequest["query"]): GcsRequest
   return { method: "POST", path: `upload/storage/v1/${resourceOf(`/${host}`)}`, query: { ...query, name: key } };
 }
 
-/** Sends a request of the JSON API, and returns the response before its body. Throws if the login is rejected. */
+/** Sends a request of the JSON API, as `openStore` does. Throws if the login is rejected. */
 export async function openGcs(name: string, request: GcsRequest): Promise<HttpStream> {
   const { path = `storage/v1/${resourceOf(name)}`, query, ...call } = request;
   const store = await gcsStores.get("");
@@ -51,7 +51,7 @@ export async function openGcs(name: string, request: GcsRequest): Promise<HttpSt
   });
   if (response.status !== 401) return response;
   gcsStores.forget("");
-  const reasons = reasonsOf(await readWhole(`gs:/${name}`, request, response));
+  const reasons = reasonsOf(await withBody(response));
   throw storeFailure(`gs:/${name}`, { status: 401, reasons, isWrite: changesStore(request), remedy: store.remedy });
 }
 
@@ -61,7 +61,7 @@ export async function callGcs(
   request: GcsRequest,
   expected: readonly number[] = [],
 ): Promise<HttpAnswer> {
-  const response = await readWhole(`gs:/${name}`, request, await openGcs(name, request));
+  const response = await withBody(await openGcs(name, request));
   if (response.status < 300 || expected.includes(response.status)) return response;
   throw gcsFailure(name, response, changesStore(request));
 }

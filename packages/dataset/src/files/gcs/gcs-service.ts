@@ -69,6 +69,9 @@ export const gcsService: ObjectService = {
   async remove(name, signal) {
     await callGcs(name, { method: "DELETE", signal }, [404]);
   },
+  async removeIf(name, version) {
+    await callGcs(name, { method: "DELETE", query: { ifGenerationMatch: version } }, [404, 412]);
+  },
 };
 
 function statusOf({ size = "0", timeCreated, generation }: GcsObject): FileStatus {

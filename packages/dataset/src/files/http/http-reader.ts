@@ -5,6 +5,8 @@ import { createRangeCheck, type RangeSource, type Served } from "./range-check.t
 
 /** Ranges from this size on are read by the client for large bodies. */
 const largeBytesMin = 1024 * 1024;
+/** A range whose body breaks off is requested again this often, if exact tags show that the file is the same. */
+const breaksMax = 4;
 
 export interface HttpSource extends RangeSource {
   readonly open: (headers: Readonly<Record<string, string>>, isLarge?: boolean) => Promise<HttpStream>;
@@ -16,26 +18,15 @@ export interface HttpSource extends RangeSource {
  * Reads a file by ranges. Some servers ignore ranges and send the whole file each time. Then one answer stays open, and reads take
  * turns: those that follow each other cost nothing more, and one further ahead or back starts again.
  */
-export function createHttpReader({ open, refusal, ...source }: HttpSource): FileReader {
+export function createHttpReader(source: HttpSource): FileReader {
   let hasRanges: boolean | undefined;
   let whole: WholeBody | undefined;
   let last: Promise<unknown> = Promise.resolve();
 
-  const check = createRangeCheck(source);
+  const request = createRangeRequest(source);
+  const mayContinue = (breakCount: number): boolean => source.hasExactTags && breakCount < breaksMax;
 
-  const request = async (start: number, end: number, isLarge: boolean): Promise<readonly [HttpStream, Served]> => {
-    const response = await open({ range: `bytes=${start}-${Number.isFinite(end) ? end - 1 : ""}` }, isLarge);
-    try {
-      if (![200, 206, 416].includes(response.status)) throw await refusal(response);
-      const served = check(response, start);
-      if (served.kind === "none") response.body.resume();
-      return [response, served];
-    } catch (thrown) {
-      response.body.destroy();
-      throw thrown;
-    }
-  };
-  const readRange = async (position: number, length: number): Promise<Buffer> => {
+  const readRange = async (position: number, length: number, breakCount: number = 0): Promise<Buffer> => {
     const [response, served] = await request(position, position + length, false);
     if (served.kind === "none") return Buffer.alloc(0);
     hasRanges = served.kind === "range";
@@ -44,7 +35,10 @@ export function createHttpReader({ open, refusal, ...source }: HttpSource): File
       whole = createWholeBody(response);
       return await whole.read(position, length);
     }
-    const bytes = await bodyOf(response.body);
+    const bytes = await bodyOf(response.body).catch((thrown: unknown) => {
+      if (!mayContinue(breakCount)) throw thrown;
+      return readRange(position, length, breakCount + 1);
+    });
     const isShort = bytes.length > 0 && bytes.length < Math.min(length, served.fileBytes - position);
     return isShort ? Buffer.concat([bytes, await readRange(position + bytes.length, length - bytes.length)]) : bytes;
   };
@@ -56,14 +50,19 @@ export function createHttpReader({ open, refusal, ...source }: HttpSource): File
   return {
     async *stream(start, end) {
       // A server may send less than the requested range.
-      for (let position = start; position < end;) {
+      for (let position = start, breakCount = 0; position < end;) {
         const [{ body }, served] = await request(position, end, end - position >= largeBytesMin);
         if (served.kind === "whole") yield* slice(body, position, end);
         if (served.kind !== "range") return;
         const first = position;
-        for await (const chunk of body) {
-          position += chunk.length;
-          yield chunk;
+        try {
+          for await (const chunk of body) {
+            position += chunk.length;
+            yield chunk;
+          }
+        } catch (thrown) {
+          if (mayContinue(breakCount++)) continue;
+          throw thrown;
         }
         if (!(position < served.fileBytes)) return;
         if (position === first) throw new Error("the server sent an empty range");
@@ -79,6 +78,24 @@ export function createHttpReader({ open, refusal, ...source }: HttpSource): File
       whole?.close();
       return Promise.resolve();
     },
+  };
+}
+
+type RangeRequest = (start: number, end: number, isLarge: boolean) => Promise<readonly [HttpStream, Served]>;
+
+function createRangeRequest({ open, refusal, ...source }: HttpSource): RangeRequest {
+  const check = createRangeCheck(source);
+  return async (start, end, isLarge) => {
+    const response = await open({ range: `bytes=${start}-${Number.isFinite(end) ? end - 1 : ""}` }, isLarge);
+    try {
+      if (![200, 206, 416].includes(response.status)) throw await refusal(response);
+      const served = check(response, start);
+      if (served.kind === "none") response.body.resume();
+      return [response, served];
+    } catch (thrown) {
+      response.body.destroy();
+      throw thrown;
+    }
   };
 }
 

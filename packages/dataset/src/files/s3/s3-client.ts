@@ -7,7 +7,7 @@ import { storeFailure } from "../buckets/store-failure.ts";
 import {
   encodeKey,
   openStore,
-  readWhole,
+  withBody,
   storeRetries,
   withQuery,
   type StoreRequest,
@@ -42,7 +42,7 @@ export function parseS3Name(name: string): S3Name {
   return { profile: host.slice(0, Math.max(0, at)), bucket: host.slice(at + 1), key };
 }
 
-/** Sends a request, and returns the response before its body. */
+/** Sends a request, as `openStore` does. */
 export async function openS3(name: string, request: StoreRequest = {}): Promise<HttpStream> {
   const { profile, bucket, key } = parseS3Name(name);
   const store = await s3Stores.get(profile);
@@ -82,7 +82,7 @@ export async function openS3(name: string, request: StoreRequest = {}): Promise<
 
 /** Sends a request, and reads the whole response. */
 export async function callS3(name: string, request: StoreRequest): Promise<HttpAnswer> {
-  return await readWhole(`s3:/${name}`, request, await openS3(name, request));
+  return await withBody(await openS3(name, request));
 }
 
 /** Like `callS3`, for a copy and for the end of an upload. They can fail after the status 200, with an error in the body. */

@@ -2,6 +2,7 @@ import { expect, test, vi } from "vitest";
 import { azureService } from "../../../src/files/azure/azure-service.ts";
 import { findAzureSettings } from "../../../src/files/azure/azure-settings.ts";
 import { createObjectStore } from "../../../src/files/buckets/object-store.ts";
+import { claimOutput } from "../../../src/files/buckets/output-claim.ts";
 import { scriptStore } from "../buckets/script-store.ts";
 import type { Reply } from "../buckets/serve-replies.ts";
 
@@ -83,4 +84,10 @@ test("the variables apply only to their own account, and only hosts of Azure are
 
 test("a name that ends with a dot is not written", async () => {
   await expect(files.makeDirectory("/lake/firm=Inc./day=1")).rejects.toThrow("must not end with a dot");
+});
+
+test("the repeated release of a claim spares that of the next writer", async () => {
+  const seen = script([404], [201, "", { etag: "7" }], [412], failure(500, "OperationTimedOut"), [412]);
+  await (await claimOutput(azureService, "/claimed/out"))?.release();
+  expect(seen[4]).toMatchObject({ method: "DELETE", headers: { "if-match": "7" } });
 });

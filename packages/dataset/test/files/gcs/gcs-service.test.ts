@@ -1,5 +1,7 @@
+import { text } from "node:stream/consumers";
 import { expect, test, vi } from "vitest";
 import { createObjectStore } from "../../../src/files/buckets/object-store.ts";
+import { claimOutput } from "../../../src/files/buckets/output-claim.ts";
 import { gcsService } from "../../../src/files/gcs/gcs-service.ts";
 import { scriptStore } from "../buckets/script-store.ts";
 import type { Reply } from "../buckets/serve-replies.ts";
@@ -75,4 +77,23 @@ test("without the library a public bucket is read, and a private one names the p
   script([200, { size: "3" }], [401]);
   expect(await files.look("/open/a")).toMatchObject({ bytes: 3 });
   await expect(files.look("/lake/a")).rejects.toThrow("npm install google-auth-library");
+});
+
+test("a listing or a range that breaks off is requested again, but not for ever", async () => {
+  const cut = { "content-length": 4, connection: "close" };
+  script([200, "{", cut], [200, { prefixes: ["in/sub/"] }]);
+  expect(await files.list("/lake/in")).toHaveLength(1);
+  const reader = await files.openRead("/lake/a");
+  script([206, "ab", cut], [206, "abcd"]);
+  expect(String(await reader.read(0, 4))).toBe("abcd");
+  script([206, "", cut], [206, "abcd"]);
+  expect(await text(reader.stream?.(0, 4) as AsyncIterable<Buffer>)).toBe("abcd");
+  script(...Array.from({ length: 5 }, (): Reply => [206, "", cut]));
+  await expect(reader.read(0, 4)).rejects.toThrow("gs://lake/a cannot be read");
+});
+
+test("the repeated release of a claim spares that of the next writer", async () => {
+  const seen = script([404], [200, { generation: "7" }], [412], [500], [412]);
+  await (await claimOutput(gcsService, "/claimed/out"))?.release();
+  expect([seen[4]?.method, seen[4]?.url.search]).toEqual(["DELETE", "?ifGenerationMatch=7"]);
 });
