@@ -31,6 +31,6 @@ export function cassandraTable(options: CassandraOptions): CassandraTable {
     open: ({ signal }) => openTable(checked, signal),
     begin: (job) => beginWrite(checked, job),
   };
-  // Not enumerable, so that logging the table does not show them.
-  return Object.defineProperty(table, "secrets", { value: checked.secrets });
+  // A getter that is not enumerable, so that logging the table does not show them.
+  return Object.defineProperty(table, "secrets", { get: () => checked.secrets });
 }

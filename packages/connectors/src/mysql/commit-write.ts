@@ -29,6 +29,8 @@ export interface PlannedWrite {
   readonly packetBytesMax: number;
 }
 
+/** A canceled write waits at most this long for the response to its `COMMIT`. */
+const commitGraceMs = 30_000;
 const [tableExistsErrno, overflowErrno] = [1050, 1690];
 
 /** Writes the rows in one transaction. Repeats it after a deadlock, and if the connection is lost before `COMMIT`. */
@@ -37,6 +39,7 @@ export async function commitWrite(plan: PlannedWrite, spools: readonly RowSpool[
   const { signal } = job;
   const attempt = async (): Promise<void> => {
     const session = await openSession({ server, signal }, (own) => runStatements(own, plan, spools).then(() => own));
+    const overdue = setInterval(() => signal?.aborted === true && session.discard(), commitGraceMs);
     try {
       throwIfAborted(signal);
       const withdraw = job.beginChange?.();
@@ -49,6 +52,7 @@ export async function commitWrite(plan: PlannedWrite, spools: readonly RowSpool[
         throw cause;
       });
     } finally {
+      clearInterval(overdue);
       session.discard();
     }
   };

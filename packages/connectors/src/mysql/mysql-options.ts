@@ -14,16 +14,16 @@ export interface MysqlOptions extends ReconnectOptions {
    */
   readonly url: string;
   /** Default: the password of the URL, or the variable `MYSQL_PWD`. It is sent to Spark, but never to Tutti's workers. */
-  readonly password?: string;
+  readonly password?: string | undefined;
   /** Connects with TLS, and verifies the server. Default: no TLS. */
-  readonly tls?: true | MysqlTls;
+  readonly tls?: boolean | MysqlTls;
   /** A table or a view, such as `sales` or `shop.sales`. Put a name with a dot in backticks. Spark: `dbtable`. */
   readonly table?: string;
   /** A query to read instead of a table. */
   readonly query?: string;
   /** A value for each `?` in `query`. */
   readonly parameters?: readonly MysqlParameter[];
-  /** The columns of a primary or unique key. A written row then replaces the row with the same key. */
+  /** The columns of a primary or unique key. A written row then updates the row with the same key. */
   readonly upsertKey?: readonly string[];
   /** The size of the pool for this server and login. Default: 10. `mysql2`: `connectionLimit`. */
   readonly connectionsMax?: number;
@@ -122,7 +122,7 @@ export function checkMysqlOptions(options: MysqlOptions): CheckedOptions {
     database: unescape(url.pathname.slice(1)),
   };
   const name = `mysql://${url.host}${url.pathname}`;
-  const tls = options.tls === undefined ? undefined : checkTls(caller, options.tls, url);
+  const tls = options.tls === undefined || options.tls === false ? undefined : checkTls(caller, options.tls, url);
   const table = options.table === undefined ? undefined : parseTableName(options.table, login.database);
   return {
     name: `${options.table ?? "a query"} at ${name}`,

@@ -1,5 +1,7 @@
 import type { TableSink, TableSource } from "@tutti/dataset";
+import { batchOfMissingTable } from "../shared/is-batch-written.ts";
 import { beginWrite } from "./begin-write.ts";
+import { statusOf } from "./column-types.ts";
 import { checkMysqlOptions, type MysqlOptions } from "./mysql-options.ts";
 import { jdbcJar, openOnSpark } from "./open-on-spark.ts";
 import { openTable } from "./open-table.ts";
@@ -25,8 +27,10 @@ export interface MysqlTable extends TableSource<string>, TableSink<undefined, st
  *
  * - Sessions have the time zone UTC. That includes `NOW()` in queries, defaults and triggers.
  * - A write is repeated after a deadlock, or if its connection is lost before `COMMIT`. After that, the error has `maybeApplied`.
+ *   A `COMMIT` without a response fails within 30 seconds after the signal or the timeout. A read that loses its connection is not repeated.
  * - Rows wait for the commit in memory, and beyond 4 MiB in `TMPDIR`. An upsert also keeps a hash of each key in memory.
- * - Columns that the frame lacks get their defaults. The server computes generated columns, whatever the frame has.
+ * - Columns that the frame lacks get their defaults in new rows, and must have one even in an upsert.
+ * - The server computes generated columns, whatever the frame has.
  * - A new table has `LONGTEXT` with a binary collation for strings, or `VARCHAR` in its key. Its `TIMESTAMP` columns hold only the
  *   years 1970 to 2038; cast to `timestamp_ntz` for others.
  * - An overwrite or upsert that has read its own table compares a checksum of the rows and columns that it has read. A query that
@@ -37,7 +41,11 @@ export function mysqlTable(options: MysqlOptions): MysqlTable {
   const checked = checkMysqlOptions(options);
   const { name, table, server } = checked;
   const lastBatch = async (queryId?: string): Promise<number | undefined> =>
-    table && (await withSession({ server }, (session) => lastBatchOf(session, table, queryId)));
+    table &&
+    (await withSession({ server }, async (session) => {
+      const batch = await lastBatchOf(session, table, queryId);
+      return (await statusOf(session, table)) === undefined ? batchOfMissingTable(name, batch, queryId) : batch;
+    }));
   const described: MysqlTable = {
     name,
     announcesChanges: true,
@@ -49,7 +57,7 @@ export function mysqlTable(options: MysqlOptions): MysqlTable {
     hasBatches: async () => (await lastBatch()) !== undefined,
     begin: (job) => beginWrite(checked, job),
   };
-  // Not enumerable, so that logging the table does not show them.
+  // A getter that is not enumerable, so that logging the table does not show them.
   const secrets = { MYSQL_PWD: server.login.password, tlsKey: server.tls?.key };
-  return Object.defineProperty(described, "secrets", { value: secrets });
+  return Object.defineProperty(described, "secrets", { get: () => secrets });
 }

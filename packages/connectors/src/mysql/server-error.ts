@@ -17,6 +17,7 @@ const known: readonly (readonly [errnos: readonly number[], code: DatasetErrorCo
   [[1146], "unknown-table"],
   [[1054], "unknown-column"],
   [[1205, 1969, 3024], "timeout"],
+  [[1366], "schema-mismatch", "change the value, or the type or character set of the column"],
   [errnos.changedValue, "schema-mismatch", "round or shorten the value, or change the type of the column"],
   [[...errnos.conflict, 1048, 1062, 1114, 1217, 1290, 1364, 1451, 1452, 3819, 4025], "write-failed"],
 ];
@@ -34,6 +35,8 @@ export function codedError(thrown: unknown, serverName: string): DatasetError {
       "not-authorized",
       `${serverName}: this login sends the password as it is; set the option tls`,
     );
+  if (code === "HANDSHAKE_NO_SSL_SUPPORT")
+    return new DatasetError("query-failed", `${serverName} has no TLS; turn it on there, or remove the option tls`);
   const message = messageOf(thrown);
   const isLost = isNetworkError(thrown) || code === "PROTOCOL_CONNECTION_LOST";
   const [, ours = "query-failed", remedy] = known.find(([numbers]) => numbers.includes(errno)) ?? [];

@@ -62,7 +62,8 @@ function endsWithOrder(query: string): boolean {
 
 /** Returns a constant that has no character of a string, so that it is safe in every `sql_mode`. Throws `UnfitValue`. */
 export function hexLiteral(value: unknown): string {
-  if (Array.isArray(value) && value.length > 0) return value.map(hexLiteral).join(", ");
+  if (Array.isArray(value) && value.length === 0) throw new UnfitValue("an empty list, which is not valid SQL");
+  if (Array.isArray(value)) return value.map(hexLiteral).join(", ");
   return typeof value === "string" ? `_utf8mb4 ${literal(Buffer.from(value))}` : literal(value);
 }
 

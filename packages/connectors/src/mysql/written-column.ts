@@ -9,6 +9,8 @@ export interface WrittenColumn {
   readonly field: Field;
   readonly typeSql: string;
   readonly isGenerated?: boolean;
+  /** True if the write creates the column. */
+  readonly isNew?: boolean;
 }
 
 const createdTypes: Partial<Record<DataType["kind"], string>> = {
@@ -36,7 +38,7 @@ export function createdColumn({ name, type }: Field, key: readonly string[]): Wr
   if (key.some((one) => one.toLowerCase() === name.toLowerCase()) && ["string", "binary"].includes(type.kind))
     return { field, typeSql: `${type.kind === "string" ? "varchar" : "varbinary"}(${length})` };
   const typeSql = type.kind === "decimal" ? `decimal(${type.precision},${type.scale})` : createdTypes[type.kind];
-  if (typeSql !== undefined) return { field, typeSql };
+  if (typeSql !== undefined) return { field, typeSql, isNew: true };
   const what = `MySQL has no type for ${typeText(type)} in column ${JSON.stringify(name)}`;
   throw new DatasetError("unsupported-type", `${what}; convert it with toJson or cast`);
 }
@@ -56,7 +58,7 @@ export function writtenColumn(given: DataType, { name, type, fitsSql, declared }
 }
 
 /** Returns the function that spells a value. It throws if the server would change the value, even in strict mode. */
-export function encoderOf({ field: { name }, typeSql }: WrittenColumn): (value: unknown) => string {
+export function encoderOf({ field: { name }, typeSql, isNew }: WrittenColumn): (value: unknown) => string {
   const isChanged = changeTestOf(typeSql);
   const reject = (what: string): never => {
     throw new DatasetError("schema-mismatch", `column ${JSON.stringify(name)} has ${what}; change it in the frame`);
@@ -68,6 +70,14 @@ export function encoderOf({ field: { name }, typeSql }: WrittenColumn): (value: 
     } catch (thrown) {
       return reject((thrown as Error).message);
     }
+    // The server would reject it only after the table is created.
+    if (
+      isNew === true &&
+      typeSql === createdTypes.timestamp &&
+      value !== null &&
+      !(sql > "'1970-01-01 00:00:01" && sql < "'2038-01-19 03:14:08")
+    )
+      return reject(`the value ${sql}, but TIMESTAMP holds only 1970 to 2038, so it must be a timestamp_ntz`);
     if (value === null || isChanged?.(sql) !== true) return sql;
     return reject(`the type ${typeSql}, which would change the value ${sql.slice(0, 80)}`);
   };

@@ -1,7 +1,7 @@
 import type { RowWrite, WriteJob } from "@tutti/dataset";
 import { invalidArgument } from "../shared/check-store-options.ts";
 import { keyNamesOf, matchColumn, tableExists } from "../shared/database-writes.ts";
-import { isBatchWritten } from "../shared/is-batch-written.ts";
+import { batchOfMissingTable, isBatchWritten } from "../shared/is-batch-written.ts";
 import { columnsOfRelation, findRelation, relationsBelow, type Relation } from "./catalog.ts";
 import type { PlannedWrite } from "./commit-write.ts";
 import { localWrite } from "./local-write.ts";
@@ -60,9 +60,11 @@ export function announceWrite({ job, changedOids }: PreparedWrite): void {
 /** Returns the last batch of a stream that the table has; for null, of any one stream. undefined: there is none. */
 export async function readLastBatch(options: CheckedOptions, queryId: string | null): Promise<number | undefined> {
   if (options.table === undefined) return undefined;
-  return await withSession(accessOf(options), async (session) =>
-    lastBatchOf(session, await findTarget(session, options), queryId),
-  );
+  return await withSession(accessOf(options), async (session) => {
+    const target = await findTarget(session, options);
+    const batch = await lastBatchOf(session, target, queryId);
+    return target.relation === undefined ? batchOfMissingTable(options.name, batch, queryId) : batch;
+  });
 }
 
 interface Target extends StreamTarget {

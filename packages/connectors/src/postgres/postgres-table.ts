@@ -42,6 +42,6 @@ export function postgresTable(options: PostgresOptions): PostgresTable {
     hasBatches: async () => (await readLastBatch(checked, null)) !== undefined,
     begin: (job) => beginWrite(checked, job),
   };
-  // Not enumerable, so that logging the table does not show them.
-  return Object.defineProperty(table, "secrets", { value: checked.secrets });
+  // A getter that is not enumerable, so that logging the table does not show them.
+  return Object.defineProperty(table, "secrets", { get: () => checked.secrets });
 }

@@ -2,7 +2,7 @@ import { deepStrictEqual, ok, rejects } from "node:assert";
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { struct, t } from "@tutti/dataset";
+import { createContext, struct, t } from "@tutti/dataset";
 import { stream } from "@tutti/dataset/streaming";
 import { checkCommitCuts, startCuttingProxy } from "@tutti/testkit";
 import type { MysqlOptions, MysqlTable } from "../../src/mysql/index.ts";
@@ -40,6 +40,10 @@ export async function checkWrites(trial: MysqlTrial): Promise<void> {
       await rejects(write("overwrite", `select ${value} as v${index}`, { table: "narrow" }), error, type);
     }
     deepStrictEqual(await sql("SELECT id FROM narrow"), ["7"]);
+  });
+  await check("a timestamp beyond 2038 creates no table, so that its remedy works", async () => {
+    await rejects(write("append", "select timestamp '2040-01-01' v", { table: "future" }), /timestamp_ntz/);
+    await write("append", "select timestamp_ntz '2040-01-01' v", { table: "future" });
   });
   await check("the current time replaces neither the key of an upsert nor a NULL", async () => {
     await sql(
@@ -129,8 +133,8 @@ async function runStream({ tutti, table, sql }: MysqlTrial): Promise<void> {
   const [input, checkpoint] = [path.join(directory, "input"), path.join(directory, "checkpoint")];
   mkdirSync(input);
   for (const id of [1, 2]) writeFileSync(path.join(input, `${id}.json`), `{"id":${id}}\n`);
-  const run = async (sink: MysqlTable): Promise<void> => {
-    const rows = stream(tutti)
+  const run = async (sink: MysqlTable, context = tutti): Promise<void> => {
+    const rows = stream(context)
       .schema(struct({ id: t.int }))
       .json(input, { filesPerBatch: 1 });
     const query = await rows.writeTo(sink, { checkpoint, trigger: "available-now" });
@@ -146,6 +150,9 @@ async function runStream({ tutti, table, sql }: MysqlTrial): Promise<void> {
     deepStrictEqual(await sql("SELECT id FROM streamed ORDER BY id"), ["1", "2"]);
     for (const entry of readdirSync(checkpoint, { recursive: true, withFileTypes: true }))
       ok(!entry.isFile() || !readFileSync(path.join(entry.parentPath, entry.name)).includes("s3cret"));
+    await sql("DROP TABLE streamed");
+    await using strict = createContext({ failOnWarnings: ["TUTTI_DROPPED_DATA"] });
+    await rejects(run(table({ table: "streamed" }), strict), /was dropped/);
   } finally {
     rmSync(directory, { recursive: true });
   }

@@ -49,7 +49,7 @@ export async function openAzure(name: string, request: StoreRequest): Promise<Ht
   if (request.method === "PUT" && /\.(\/|$)/.test(name))
     throw new DatasetError(
       "write-failed",
-      `${azureUrlOf(name)}: on Azure, names and partition values must not end with a dot`,
+      `${azureUrlOf(name)}: on Azure, names and partition values must not end with a dot; remove it, or partition by another column`,
     );
   const { store, addressFor } = await placeOf(name);
   return await openStore(request, {

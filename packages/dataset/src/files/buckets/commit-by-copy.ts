@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { createBackoff } from "@tutti/stdx";
+import { createBackoff, warnOnce } from "@tutti/stdx";
 import { throwIfAborted } from "../../base/aborted.ts";
 import type { QueryScope } from "../../base/query-scope.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
@@ -184,12 +184,20 @@ async function publish(
   if (isFile) await store.removeAll([output]);
 }
 
+/** These take about five seconds. */
+const silentAttemptsMax = 7;
+
 /** Appending and replacing wait for another writer, because they are possible after it. */
 async function waitForClaim(files: ObjectStore, { output, mode, scope: { signal } }: Commit): Promise<OutputClaim> {
   const backoff = createBackoff({ timeoutMs: 2 * staleMs, firstDelayMs: 100, delayMsMax: 5000 }, { signal });
-  for (;;) {
+  for (let attemptCount = 1; ; attemptCount += 1) {
     const claim = await claimSettled(files, output);
     if (claim !== undefined) return claim;
+    if (attemptCount === silentAttemptsMax)
+      warnOnce(
+        "TUTTI_OPERATION",
+        `waiting for another writer that commits to ${files.service.urlOf(output)}; if it was killed, its lease ends within ${staleMs / 60_000} minutes`,
+      );
     const canWait = mode === "append" || mode === "overwrite";
     if (!canWait || !(await backoff.wait())) {
       throw isPublished(files.service.urlOf(output), (await findClaim(files.service, output))?.staleAt ?? new Date());

@@ -234,3 +234,16 @@ test("the parts of an upload are equal, whatever the sizes of the appended piece
   await writer.close();
   expect(store.objects.get("lake/large")?.body.equals(Buffer.concat(pieces))).toBe(true);
 });
+
+test("an append says that it waits for another writer, and continues after it", async () => {
+  store.put(claim, JSON.stringify({ surplus: [], isWhole: true }));
+  // The store dates such an object at the epoch.
+  store.age(-Date.now());
+  const warned = Promise.withResolvers<string>();
+  await using own = createContext({ logger: { debug() {}, info() {}, error() {}, warn: warned.resolve } });
+  const appended = own.rangeFrame(2).write.mode("append").csv("s3://lake/out");
+  expect(await Promise.race([warned.promise, appended])).toContain("its lease ends within 5 minutes");
+  store.objects.delete(claim);
+  await appended;
+  expect(await own.read.csv("s3://lake/out").count()).toBe(2);
+});
