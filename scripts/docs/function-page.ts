@@ -13,7 +13,7 @@ const introduction = `# Functions
 
 The functions of columns, for \`select\`, \`filter\`, \`agg\` and all other methods that take columns. They are imported from
 \`@tutti/dataset\`. The names are Spark's in camel case, so \`date_add\` is \`dateAdd\`. An argument is a column,
-[its name](dataframe.md#strings-as-arguments), or a value. A NULL as an argument gives NULL, unless the description says more.
+[its name](dataframe-reference.md#strings-as-arguments), or a value. A NULL as an argument gives NULL, unless the description says more.
 [Where functions differ from Spark](function-differences.md) has the few exceptions to Spark's results.`;
 
 interface FunctionEntry {
