@@ -64,6 +64,24 @@ export async function checkPostgresReads(trial: ClusterTrial): Promise<void> {
   });
 }
 
+export async function checkPostgresCancel(trial: ClusterTrial): Promise<void> {
+  const { check, tutti, spark } = trial;
+  await check("PostgreSQL: a canceled read ends its statements on the server", async () => {
+    const sleepers = tableOf(trial, { query: "SELECT pid FROM pg_stat_activity WHERE wait_event = 'PgSleep'" });
+    const untilSleepers = async (count: number): Promise<void> => {
+      const signal = AbortSignal.timeout(120_000);
+      while ((await tutti.read.from(sleepers).count({ signal })) !== count);
+    };
+    const stop = new AbortController();
+    const slow = spark.read.from(tableOf(trial, { query: "SELECT 1 AS n FROM pg_sleep(300)" }));
+    await Promise.all([
+      assert.rejects(slow.collect({ signal: stop.signal }), { code: "canceled" }),
+      untilSleepers(1).finally(() => stop.abort()),
+    ]);
+    await untilSleepers(0);
+  });
+}
+
 /** Returns a sink that runs `after` between Spark's tasks and the commit. */
 function withStep(table: PostgresTable, after: (saveAgain: () => Promise<void>) => unknown): PostgresTable {
   const wrap = (writer: SparkWriter): SparkWriter => ({

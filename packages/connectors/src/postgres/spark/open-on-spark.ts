@@ -3,7 +3,7 @@ import { openTable } from "../open-table.ts";
 import type { CheckedOptions } from "../postgres-options.ts";
 import { beginRead, QuerySnapshot, rewrittenSql } from "../query-snapshot.ts";
 import type { PostgresSplit } from "../read-split.ts";
-import type { Session } from "../session.ts";
+import { accessOf, leaseSession, type Session } from "../session.ts";
 import { forJdbc, literal } from "../sql-names.ts";
 import { jdbcOptions } from "./jdbc-options.ts";
 
@@ -12,13 +12,20 @@ export async function openOnSpark(options: CheckedOptions, opening: OpenTableOpt
   const table = await openTable(options, opening);
   // A stream outlives the snapshot. Each batch reads all splits with one statement, which has a snapshot of its own.
   const isShared = opening.query !== undefined;
+  let taskMark: string | undefined;
   return {
     ...table,
+    async close() {
+      await table.close?.();
+      // The query has ended, so an unreachable server is no error.
+      if (taskMark !== undefined) await cancelTasks(options, taskMark).catch(() => undefined);
+    },
     async scan(request) {
       const { splits, version } = (await table.scan(request)) as RowScan<PostgresSplit>;
       const parts = splits.map(({ part }) => part);
       const [{ snapshot, snapshotKey, query }] = parts as [PostgresSplit];
       const mark = `/* ${snapshotKey} */`;
+      if (isShared) taskMark = mark;
       return await (QuerySnapshot.find(snapshotKey) as QuerySnapshot).use(async (session) => {
         const statements = [
           beginRead.replace("BEGIN", "SET TRANSACTION"),
@@ -46,6 +53,17 @@ export async function openOnSpark(options: CheckedOptions, opening: OpenTableOpt
       });
     },
   };
+}
+
+const cancelMsMax = 5000;
+
+/** Spark cannot interrupt a task that waits for the server. After a cancel or a failure, it would keep its locks and its executor. */
+async function cancelTasks(options: CheckedOptions, mark: string): Promise<void> {
+  await leaseSession({ ...accessOf(options, AbortSignal.timeout(cancelMsMax)), ifFull: "exceed" }, async (session) => {
+    const sql = "SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE state = 'active' AND starts_with(query, $1)";
+    await session.query(sql, [mark]);
+    session.release();
+  });
 }
 
 /** JDBC sets the zone of its JVM, which would change the results of views and queries. */
