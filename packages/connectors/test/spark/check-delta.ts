@@ -158,6 +158,25 @@ export async function checkDeltaChanges(trial: ClusterTrial): Promise<void> {
   });
 }
 
+export async function checkDeltaSettings({ check, tutti, spark }: ClusterTrial): Promise<void> {
+  await check("Delta: mergeSchema of a merge does not reach the other writes of the session", async () => {
+    const [table, other] = [deltaTable(`s3://lake/${newName()}`, { mergeSchema: true }), newName()];
+    await tutti.rangeFrame(1).write.to(table);
+    await spark.sql(`create table ${other} (id bigint) using delta`, {}).collect();
+    const wider = spark.rangeFrame(2).withColumn("more", lit(1));
+    const merging = table.merge(wider, { on: ["id"], whenNotMatched: [{ insert: "all" }] });
+    const state = { isMerged: false };
+    const repeat = async (write: () => Promise<unknown>): Promise<void> => {
+      while (!state.isMerged) await assert.rejects(write(), /schema mismatch/);
+    };
+    await Promise.all([
+      merging.finally(() => (state.isMerged = true)),
+      repeat(() => wider.write.mode("append").saveAsTable(other)),
+      repeat(() => spark.sparkSql(`insert into ${other} select 1L as id, 1 as more`).collect()),
+    ]);
+  });
+}
+
 export async function checkMixedWriters({ check, tutti, spark, hosts }: ClusterTrial): Promise<void> {
   for (const [store, parent] of Object.entries({ S3: "s3://lake", "local files": hosts.drive }))
     await check(`Delta: mixed writers on ${store} can take turns, and get a warning`, async () => {

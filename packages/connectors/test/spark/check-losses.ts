@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { mkdirSync, writeFileSync } from "node:fs";
-import { expr, type DatasetError } from "@tutti/dataset";
+import { expr, t, udf, type DatasetError } from "@tutti/dataset";
 import { storage } from "@tutti/dataset/tables";
+import { collectWarnings } from "@tutti/testkit";
 import { newName, type ClusterTrial } from "./cluster-trial.ts";
 
 export async function checkOverwrites({ check, tutti, spark, hosts }: ClusterTrial): Promise<void> {
@@ -62,6 +63,51 @@ export async function checkOverwrites({ check, tutti, spark, hosts }: ClusterTri
       // The write would occupy both executors.
       assert.equal(await spark.read.parquet(output).count({ timeoutMs: 120_000 }), 1);
     }
+  });
+}
+
+export async function checkCatalog({ check, spark }: ClusterTrial): Promise<void> {
+  const writer = (value: string) => spark.rangeFrame(3).selectExpr(`${value} as id`).write.mode("overwrite");
+  await check("catalog: an overwrite whose query fails keeps the old rows of a table", async () => {
+    const [plain, delta] = [newName(), newName()];
+    await writer("int(id)").saveAsTable(plain);
+    await writer("int(id)").saveAsTable(delta, { format: "delta" });
+    for (const name of [plain, delta])
+      await assert.rejects(writer("1 / id").saveAsTable(name), { code: "division-by-zero", maybeApplied: false });
+    await assert.rejects(writer("1 / id").insertInto(plain), { code: "division-by-zero", maybeApplied: false });
+    await assert.rejects(writer("id * 1e10").insertInto(plain), { code: "overflow", maybeApplied: false });
+    for (const method of ["saveAsTable", "insertInto"] as const)
+      await assert.rejects(spark.table(plain).write.mode("overwrite")[method](plain), {
+        message: /UNSUPPORTED_OVERWRITE/,
+        maybeApplied: false,
+      });
+    for (const name of [plain, delta]) assert.equal(await spark.table(name).count(), 3);
+  });
+  await check("catalog: an overwrite replaces the rows of a table", async () => {
+    const name = newName();
+    await writer("int(id)").saveAsTable(name);
+    const twice = udf([t.long], t.long, (id) => id * 2n);
+    for (const [method, id] of [
+      ["insertInto", 8],
+      ["saveAsTable", 8n],
+    ] as const) {
+      const rows = spark.rangeFrame(4, 5).select((c) => twice(c.id).as("id"));
+      assert.equal((await rows.write.mode("overwrite")[method](name)).rowCount, 1);
+      assert.deepEqual(await spark.table(name).collect(), [{ id }]);
+    }
+  });
+  await check("catalog: INSERT OVERWRITE warns if a failure would lose the old rows", async () => {
+    const warns = async (format: string, partition: string): Promise<boolean> => {
+      const name = newName();
+      await spark.sparkSql(`create table ${name} (id int, p int) using ${format} partitioned by (p)`).collect();
+      const sql = `insert overwrite table ${name} ${partition} select 1${partition === "" ? ", 1" : ""}`;
+      return String(await collectWarnings(() => spark.sparkSql(sql).collect())).includes(`old rows of ${name}`);
+    };
+    assert.deepEqual([await warns("parquet", ""), await warns("delta", "")], [true, false]);
+    await spark.sparkSql("set spark.sql.sources.partitionOverwriteMode = dynamic").collect();
+    const whenDynamic = [await warns("parquet", "partition (p = 1)"), await warns("parquet", "")];
+    await spark.sparkSql("set spark.sql.sources.partitionOverwriteMode = static").collect();
+    assert.deepEqual(whenDynamic, [true, false]);
   });
 }
 

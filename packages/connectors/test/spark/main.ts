@@ -6,11 +6,11 @@ import { connectSpark } from "@tutti/dataset/spark";
 import { createTally } from "@tutti/testkit";
 import { startS3 } from "../../../dataset/test/files/s3/start-s3.ts";
 import { startPostgres } from "../postgres/start-postgres.ts";
-import { checkDeltaChanges, checkDeltaWrites, checkMixedWriters } from "./check-delta.ts";
+import { checkDeltaChanges, checkDeltaSettings, checkDeltaWrites, checkMixedWriters } from "./check-delta.ts";
 import { checkGateway } from "./check-gateway.ts";
 import { checkJob } from "./check-job.ts";
-import { checkCaches, checkOverwrites } from "./check-losses.ts";
-import { checkPostgresReads, checkPostgresWrites } from "./check-postgres.ts";
+import { checkCaches, checkCatalog, checkOverwrites } from "./check-losses.ts";
+import { checkPostgresCancel, checkPostgresReads, checkPostgresWrites } from "./check-postgres.ts";
 import type { ClusterTrial } from "./cluster-trial.ts";
 import { startHosts } from "./start-hosts.ts";
 
@@ -30,11 +30,14 @@ try {
   for (const part of [
     checkGateway,
     checkPostgresReads,
+    checkPostgresCancel,
     checkPostgresWrites,
     checkDeltaWrites,
     checkDeltaChanges,
+    checkDeltaSettings,
     checkMixedWriters,
     checkOverwrites,
+    checkCatalog,
     checkJob,
     checkCaches,
   ])

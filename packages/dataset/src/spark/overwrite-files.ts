@@ -115,9 +115,9 @@ function write(rows: RelationInit, place: Partial<SaveTarget>, { session, target
   });
 }
 
-function cutShort(directory: string, cause: unknown, where: string): DatasetError {
+export function cutShort(target: string, cause: unknown, where: string): DatasetError {
   const { code, plainMessage } = DatasetError.from(cause);
-  return new DatasetError(code, `the overwrite of ${directory} was cut short (${plainMessage}); ${where}`, { cause });
+  return new DatasetError(code, `the overwrite of ${target} was cut short (${plainMessage}); ${where}`, { cause });
 }
 
 /** Only the jar can rename. Without it, the rows wait on the executors, or in files beside the target if they may come from it. */
@@ -137,15 +137,10 @@ async function overwriteWithoutJar(query: SparkQuery, overwrite: Overwrite): Pro
   const isAtRisk = await mayReadTarget(query, overwrite);
   const copy = isAtRisk ? await createCopy(overwrite) : undefined;
   if (copy === undefined) {
-    const id = await createCheckpoint(session, query.relation, transferOptionsOf(run));
-    try {
-      return await publish(
-        checkpointRelation(id),
-        isAtRisk ? "rows that came from the target may be lost" : "the rows are only in its inputs, so run it again",
-      );
-    } finally {
-      await cleanUp(removeCheckpoint(session, id));
-    }
+    const where = isAtRisk
+      ? "rows that came from the target may be lost"
+      : "the rows are only in its inputs, so run it again";
+    return await withComputedRows(query, overwrite, (rows) => publish(rows, where));
   }
   await write(withNames(query, plan), copy, overwrite);
   const value = { format: copy.format, paths: [copy.directory] };
@@ -155,6 +150,20 @@ async function overwriteWithoutJar(query: SparkQuery, overwrite: Overwrite): Pro
   );
   await cleanUp(write(noRows, copy, overwrite));
   return rowCount;
+}
+
+/** Computes the rows of a query before some work. Two executors keep each row, because Spark cannot compute it again. */
+export async function withComputedRows<T>(
+  { relation }: SparkQuery,
+  { session, run }: Pick<Overwrite, "session" | "run">,
+  work: (rows: RelationInit) => Promise<T>,
+): Promise<T> {
+  const id = await createCheckpoint(session, relation, { ...transferOptionsOf(run), replication: 2 });
+  try {
+    return await work(checkpointRelation(id));
+  } finally {
+    await cleanUp(removeCheckpoint(session, id));
+  }
 }
 
 const noRows: RelationInit = { relType: { case: "range", value: { end: 0n, step: 1n } } };

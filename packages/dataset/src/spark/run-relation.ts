@@ -86,9 +86,10 @@ export async function writeRows(
 export async function createCheckpoint(
   session: SparkSession,
   relation: RelationInit,
-  options: OperationOptions,
+  { replication, ...options }: OperationOptions & { readonly replication?: number },
 ): Promise<string> {
-  const command = commandOf({ case: "checkpointCommand", value: { relation, local: true, eager: true } });
+  const level = replication === undefined ? {} : { storageLevel: { useDisk: true, replication } };
+  const command = commandOf({ case: "checkpointCommand", value: { relation, local: true, eager: true, ...level } });
   let relationId = "";
   for await (const { responseType } of runOperation(session, command, options))
     if (responseType.case === "checkpointCommandResult") relationId = responseType.value.relation?.relationId ?? "";

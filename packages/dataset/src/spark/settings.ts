@@ -25,22 +25,33 @@ export async function settingOf(session: SparkSession, key: string, signal?: Abo
   return response?.pairs[0]?.value;
 }
 
-const turns = new WeakMap<SparkSession, Promise<unknown>>();
+interface Turns {
+  /** Settles after the last work that changes settings. */
+  readonly changing?: Promise<unknown> | undefined;
+  readonly all?: Promise<unknown>;
+}
 
-/** Changes settings during some work. Such calls take turns, because Spark has no settings for one statement. */
+const turns = new WeakMap<SparkSession, Turns>();
+
+/**
+ * Changes settings during some work. Such calls take turns, because Spark has no settings for one statement. Calls with `{}` need the
+ * session's own settings, and share a turn. undefined: the work depends on no setting, and does not wait. Turns must not be nested.
+ */
 export async function withSettings<T>(
   session: SparkSession,
-  { settings, signal }: { readonly settings: Settings | undefined; readonly signal: AbortSignal },
+  { settings, signal }: { readonly settings: Settings | undefined; readonly signal: AbortSignal | undefined },
   work: () => Promise<T>,
 ): Promise<T> {
   if (settings === undefined) return await work();
-  const previous = turns.get(session);
+  const previous = turns.get(session) ?? {};
+  const keys = Object.keys(settings);
+  const isShared = keys.length === 0;
   const run = async (): Promise<T> => {
-    await untilAborted(async () => await previous, signal);
+    await untilAborted(async () => await (isShared ? previous.changing : previous.all), signal);
+    if (isShared) return await work();
     const before: Record<string, string> = {};
-    const keys = Object.keys(settings);
     for (const key of keys) {
-      const value = await settingOf(session, key);
+      const value = await settingOf(session, key, signal);
       if (value !== undefined) before[key] = value;
     }
     await setSettings(session, settings);
@@ -53,10 +64,8 @@ export async function withSettings<T>(
     }
   };
   const result = run();
-  turns.set(
-    session,
-    Promise.allSettled([previous, result]).then(() => undefined),
-  );
+  const all = Promise.allSettled([previous.all, result]).then(() => undefined);
+  turns.set(session, { all, changing: isShared ? previous.changing : all });
   return await result;
 }
 

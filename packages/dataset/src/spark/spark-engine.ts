@@ -2,7 +2,7 @@ import { DatasetError } from "../base/dataset-error.ts";
 import { filesOf } from "./javascript/cluster-files.ts";
 import { isRejectedByAnalysis } from "./spark-error.ts";
 import { retryLostOutputs } from "../base/retry-lost-outputs.ts";
-import { transferOptionsOf, type FrameEngine, type QueryRun, type TableTarget } from "../frame/session/frame-engine.ts";
+import { transferOptionsOf, type FrameEngine, type QueryRun } from "../frame/session/frame-engine.ts";
 import type { ColumnBatch } from "../plan/column-batch.ts";
 import { numberedNames } from "../plan/column-names.ts";
 import { mapPartTypes, type DataType, type Schema } from "../plan/data-type.ts";
@@ -10,19 +10,20 @@ import type { ResolvedPlan, TextPlan } from "../plan/resolved-plan.ts";
 import { walkPlan } from "../plan/walk-plan.ts";
 import { alignedInPlace, columnsOfArrow } from "./arrow-columns.ts";
 import { CachedFrame } from "./cached-frame.ts";
-import { tableIdentifier } from "./expression-message.ts";
+import { saveTable, warnOfOverwrites } from "./catalog-tables.ts";
 import { createFrameBridge } from "./javascript/frame-bridge.ts";
 import { overwriteFiles } from "./overwrite-files.ts";
 import { compileText, withNames, type RelationInit } from "./relation.ts";
 import { rootOf, runOperation } from "./run-operation.ts";
-import { analyzeSchema, fetchRows, runStatement, sqlRelation, writeRows } from "./run-relation.ts";
+import { analyzeSchema, runStatement, writeRows } from "./run-relation.ts";
 import { sourceRelation } from "./scan-relation.ts";
+import { withSettings } from "./settings.ts";
 import type { SparkQueries, SparkHost } from "./spark-queries.ts";
 import { isStoredColumn } from "./stored-column.ts";
 import { schemaOfTable } from "./tables/open-tables.ts";
 import { writeTable } from "./tables/write-table.ts";
 import { AnalyzePlanRequest_Explain_ExplainMode as ExplainMode } from "./wire/base_pb.js";
-import { fileWrite, fileWriterOptions, tableWrite, type WriteInit } from "./write-operation.ts";
+import { fileWrite, fileWriterOptions, type WriteInit } from "./write-operation.ts";
 
 /** Runs analysed plans on a Spark cluster. */
 export function createSparkEngine(host: SparkHost, queries: SparkQueries): FrameEngine {
@@ -37,8 +38,12 @@ export function createSparkEngine(host: SparkHost, queries: SparkQueries): Frame
     return queries.use(text, { ...options, compile: compileText, runsOnce: effect !== "none" }, async (query) => {
       const run = async (): Promise<unknown> =>
         answers.set(text.parts, { relation: await runStatement(session, query.relation, transferOptionsOf(options)) });
-      if (effect !== "none") await changes.apply(run, (thrown) => effect === "write" && isRejectedByAnalysis(thrown));
-      else if (runs) await run();
+      if (effect !== "none") {
+        await warnOfOverwrites(session, text.parts.join(" "), signal);
+        await withSettings(session, { settings: {}, signal }, () =>
+          changes.apply(run, (thrown) => effect === "write" && isRejectedByAnalysis(thrown)),
+        );
+      } else if (runs) await run();
       return withNumberedNames(
         await analyzeSchema(session, answers.get(text.parts)?.relation ?? query.relation, signal),
       );
@@ -114,10 +119,7 @@ export function createSparkEngine(host: SparkHost, queries: SparkQueries): Frame
         `${directory} already exists; choose another path, or the mode "overwrite" or "append"`,
       );
     },
-    async saveTable(plan, target, options) {
-      const format = target.format ?? (await existingFormat(host, target, options));
-      return await write(plan, options, (input) => tableWrite(input, { ...target, format }));
-    },
+    saveTable: (plan, target, run) => saveTable({ session, queries, plan, target, run }),
     writeTable: (plan, target, run) => writeTable({ ...host, ...target, queries, plan, run }),
     nameQuote: "`",
     textTitle: "Physical Plan",
@@ -161,20 +163,6 @@ async function* read(queries: SparkQueries, plan: ResolvedPlan, options: QueryRu
   } finally {
     query.release();
   }
-}
-
-/** Returns the format of the table of an append, for which Spark would assume its default. undefined: there is no such table. */
-async function existingFormat(
-  { session }: SparkHost,
-  { table, mode, isInsert }: TableTarget,
-  { scope }: QueryRun,
-): Promise<string | undefined> {
-  if (mode !== "append" || isInsert) return undefined;
-  // The write reports other failures itself.
-  const rows = await fetchRows(session, sqlRelation(`DESCRIBE TABLE EXTENDED ${tableIdentifier(table)}`), {
-    signal: scope.signal,
-  }).catch(() => []);
-  return rows.findLast((row) => row["col_name"] === "Provider")?.["data_type"] as string | undefined;
 }
 
 /** Numbers repeated names of columns and of their fields, because rows and structs are objects. */

@@ -88,7 +88,9 @@ const analysisCodes: readonly DatasetErrorCode[] = [
 export function isRejectedByAnalysis(thrown: unknown): boolean {
   if (!(thrown instanceof DatasetError && thrown.cause instanceof ConnectError)) return false;
   const { condition } = failureOf(thrown.cause);
-  return condition === "PARSE_SYNTAX_ERROR" || analysisCodes.includes(codeOf(condition));
+  return (
+    /^(?:PARSE_SYNTAX_ERROR|UNSUPPORTED_OVERWRITE)/.test(condition ?? "") || analysisCodes.includes(codeOf(condition))
+  );
 }
 
 /** Returns an error of this package, also if the client of gRPC has wrapped it. */

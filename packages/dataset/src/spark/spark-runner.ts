@@ -14,8 +14,10 @@ import { sparkTypeText } from "../plan/parse/parse-type.ts";
 import type { PlanNode } from "../plan/plan-node.ts";
 import { project, singleRow } from "../plan/sql/resolved-expressions.ts";
 import type { SessionNames } from "../plan/sql/session-names.ts";
+import { warnOfOverwrite } from "./catalog-tables.ts";
 import type { JarClient } from "./javascript/jar-client.ts";
 import { replaceFiles } from "./overwrite-files.ts";
+import { withSettings } from "./settings.ts";
 import type { ConfigRequest_OperationSchema, ConfigResponse } from "./wire/base_pb.js";
 
 /** Sends the commands of Spark SQL to the cluster, with the views, variables and functions of the program that they use. */
@@ -56,11 +58,13 @@ export function createSparkRunner(jar: JarClient, session: FrameSession, version
         !/^spark\.sql\.(session\.timeZone$|shuffle\.|adaptive\.|autoBroadcast|cteRecursion|variable\.)/.test(key)
       )
         throw readOnlyError(true);
-      await configure(
-        value === undefined
-          ? { case: "unset", value: { keys: [key] } }
-          : { case: "set", value: { pairs: [{ key, value }] } },
-        scope,
+      await withSettings(spark, { settings: {}, signal: scope.signal }, () =>
+        configure(
+          value === undefined
+            ? { case: "unset", value: { keys: [key] } }
+            : { case: "set", value: { pairs: [{ key, value }] } },
+          scope,
+        ),
       );
     },
     get: async (key, scope) => (await configure({ case: "getOption", value: { keys: [key] } }, scope)).pairs[0]?.value,
@@ -86,15 +90,20 @@ async function runStaged(
     text,
     query: { scope },
   } = call;
-  const [insert, other] = command.kind === "insert" ? command.inserts : [];
-  if (insert === undefined || other !== undefined || !("directory" in insert)) return await runOnSpark(command, call);
+  const inserts = command.kind === "insert" ? command.inserts : [];
+  const runUnstaged = (): Promise<PlanNode | undefined> => {
+    for (const one of inserts) if ("directory" in one) warnOfOverwrite(one.directory);
+    return runOnSpark(command, call);
+  };
+  const [insert, other] = inserts;
+  if (insert === undefined || other !== undefined || !("directory" in insert)) return await runUnstaged();
   const [, words = "", literal] =
     /^(insert\s+overwrite\s+directory\s*)('(?:[^'\\]|\\.)*'(?!\s*['"])|"[^"\\]*"(?!\s*['"]))?/i.exec(
       text.sql.slice(...insert.head),
     ) ?? [];
   const at = insert.head[0] + words.length;
   const end = literal === undefined ? text.markers.get(at)?.end : at + literal.length;
-  if (end === undefined || !(await jar.isAllowed(scope.signal))) return await runOnSpark(command, call);
+  if (end === undefined || !(await jar.isAllowed(scope.signal))) return await runUnstaged();
   const staged = await replaceFiles(jar, { directory: insert.directory, depth: 0, scope }, async (value) => {
     const markers = new Map([...new Map(text.markers).set(at, { end, value })].sort(([left], [right]) => left - right));
     return { result: await runOnSpark(command, call, { ...text, markers }) };

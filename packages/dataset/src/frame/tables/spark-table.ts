@@ -56,7 +56,7 @@ export interface SparkScan extends SparkDataSource {
 export interface SparkCluster {
   /** Returns the columns of a data source. */
   schemaOf(source: SparkDataSource): Promise<Schema>;
-  /** Runs a statement of Spark SQL, and returns its rows. Statements with `settings` take turns, and have these during their turn. */
+  /** Runs a statement of Spark SQL, and returns its rows. A statement has its `settings` to itself. Without them, it may see those of others; `{}` prevents that. */
   sql(statement: string, settings?: Readonly<Record<string, string>>): Promise<readonly Row[]>;
   /** Returns a setting of the session. undefined: it has no value, or the server does not show it. */
   setting(key: string): Promise<string | undefined>;

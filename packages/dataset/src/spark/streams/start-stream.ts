@@ -15,6 +15,7 @@ import { mappedStage } from "../javascript/frame-bridge.ts";
 import { liftJsCalls } from "../javascript/lift-js-calls.ts";
 import { compileRelation, renamed, type NamedRelation, type PlanLeaves } from "../relation.ts";
 import { commandOf, runOperation } from "../run-operation.ts";
+import { withSettings } from "../settings.ts";
 import type { SparkHost, SparkQueries, SparkQuery } from "../spark-queries.ts";
 import { clusterOf, errorOfStores, type DescribedStore } from "../tables/spark-cluster.ts";
 import { cannotMove } from "./cannot-move.ts";
@@ -55,12 +56,15 @@ export async function startStream(
       trigger,
       queryName: options.name ?? "",
     };
-    for await (const { responseType } of runOperation(
-      host.session,
-      commandOf({ case: "writeStreamOperationStart", value }),
-      {},
-    ))
-      if (responseType.case === "writeStreamOperationStartResult") ids = responseType.value.queryId;
+    // The query keeps a copy of the settings that the session has at its start.
+    await withSettings(host.session, { settings: {}, signal: options.signal }, async () => {
+      for await (const { responseType } of runOperation(
+        host.session,
+        commandOf({ case: "writeStreamOperationStart", value }),
+        {},
+      ))
+        if (responseType.case === "writeStreamOperationStartResult") ids = responseType.value.queryId;
+    });
   } catch (thrown) {
     // Spark expects JSON where our own checkpoints have their version.
     if (!/Unrecognized token 'v\d+'/.test(String(thrown)))

@@ -78,9 +78,12 @@ function writerOf(write: SinkWrite): SparkWriter {
         for await (const _ of runOperation(session, commandOf({ case: "writeOperation", value }), options));
       });
     },
-    execute: (input, settings) =>
-      withSettings(session, { ...options, settings }, () =>
-        withRows(input, (statement) => rowsOfStatement(session, statement, options)),
+    // The turn begins after the tables are open, because statements that wait for it may hold all connections of a pool.
+    execute: ({ around = (send) => send(), ...input }, settings) =>
+      withRows(input, (statement) =>
+        withSettings(session, { ...options, settings }, () =>
+          around(() => rowsOfStatement(session, statement, options)),
+        ),
       ),
     async sqlOf(column, { tables, field }) {
       const frames = sessionOf(job.frames?.rangeFrame(0));

@@ -1,0 +1,147 @@
+// Spark empties or drops a table of plain files before it runs the query that overwrites it.
+import { warnOnce } from "@tutti/stdx";
+import { retryLostOutputs } from "../base/retry-lost-outputs.ts";
+import { transferOptionsOf, type QueryRun, type TableTarget } from "../frame/session/frame-engine.ts";
+import { isNumeric } from "../plan/data-type.ts";
+import { sparkTypeText } from "../plan/parse/parse-type.ts";
+import type { ResolvedPlan } from "../plan/resolved-plan.ts";
+import { alias, parsed, quoted, tableIdentifier } from "./expression-message.ts";
+import { cutShort, withComputedRows } from "./overwrite-files.ts";
+import { projected, withNames, type NamedRelation, type RelationInit } from "./relation.ts";
+import { fetchRows, sqlRelation, writeRows } from "./run-relation.ts";
+import type { SparkSession } from "./session.ts";
+import { settingOf, withSettings } from "./settings.ts";
+import { isRejectedByAnalysis } from "./spark-error.ts";
+import type { SparkQueries, SparkQuery } from "./spark-queries.ts";
+import { SetOperation_SetOpType as SetOpType } from "./wire/relations_pb.js";
+import { tableWrite } from "./write-operation.ts";
+
+interface TableSave {
+  readonly session: SparkSession;
+  readonly queries: SparkQueries;
+  readonly plan: ResolvedPlan;
+  readonly target: TableTarget;
+  readonly run: QueryRun;
+}
+
+interface CatalogTable {
+  readonly format: string | undefined;
+  /** The types of the columns, as SQL. */
+  readonly types: readonly string[];
+  readonly isPartitioned: boolean;
+  readonly isInSessionCatalog: boolean;
+}
+
+/** Runs `saveAsTable` or `insertInto`. Returns the number of rows. */
+export async function saveTable(save: TableSave): Promise<number> {
+  const { session, queries, plan, target, run } = save;
+  const { changes, signal } = run.scope;
+  const keepsFormat = target.mode === "append" && !target.isInsert && target.format === undefined;
+  const table =
+    keepsFormat || target.mode === "overwrite"
+      ? await describeTable(session, tableIdentifier(target.table), signal)
+      : undefined;
+  // For an append, Spark would assume its default format.
+  const format = keepsFormat ? table?.format : target.format;
+  const options = { ...transferOptionsOf(run), make: (rows: RelationInit) => tableWrite(rows, { ...target, format }) };
+  const write = (rows: NamedRelation): Promise<number> =>
+    withSettings(session, { settings: {}, signal }, () =>
+      changes.apply(() => writeRows(session, withNames(rows, plan), options), isRejectedByAnalysis),
+    );
+  if (table === undefined || !(await removesRowsFirst(table, save)))
+    return await queries.use(plan, { ...run, runsOnce: true }, write);
+  const overwrite = (query: SparkQuery): Promise<number> =>
+    withComputedRows(query, save, async (relation) => {
+      if (target.isInsert) await checkNumbers({ ...query, relation }, table, save);
+      return await write({ ...query, relation: withInputsOf(relation, query) }).catch((thrown: unknown) => {
+        throw changes.maybeApplied ? cutShort(target.table, thrown, "its old rows may be lost") : thrown;
+      });
+    });
+  return await retryLostOutputs(
+    () => queries.use(plan, run, overwrite),
+    () => !changes.maybeApplied,
+  );
+}
+
+const overwritePattern =
+  /\binsert\s+overwrite\s+(?!(?:local\s+)?directory\b)(?:table\s+)?(identifier\s*\([^()]*\)|(?:`[^`]*`|[\w.])+)(?:\s*partition\s*\(([^)]*))?/gi;
+
+/** Warns of each table that would lose its old rows if an `INSERT OVERWRITE` of a text failed. */
+export async function warnOfOverwrites(session: SparkSession, sql: string, signal: AbortSignal): Promise<void> {
+  for (const [, name = "", partition = ""] of sql.matchAll(overwritePattern)) {
+    const table = await describeTable(session, name, signal);
+    if (table === undefined || !isPlain(table.format)) continue;
+    const isStatic = partition.split(",").every((column) => column.includes("="));
+    if (isStatic || !(await isDynamic(session, table, signal))) warnOfOverwrite(name);
+  }
+}
+
+export function warnOfOverwrite(target: string): void {
+  warnOnce(
+    "TUTTI_PORTABILITY",
+    `Spark removes the old rows of ${target} before INSERT OVERWRITE runs its query, so they are lost if it fails; use write.mode("overwrite") of a frame, or a Delta table`,
+  );
+}
+
+/** undefined: Spark has no such table, or does not show it. The write reports such failures itself. */
+async function describeTable(
+  session: SparkSession,
+  nameSql: string,
+  signal: AbortSignal,
+): Promise<CatalogTable | undefined> {
+  const statement = sqlRelation(`DESCRIBE TABLE EXTENDED ${nameSql}`);
+  const rows = await fetchRows(session, statement, { signal }).catch(() => undefined);
+  if (rows === undefined) return undefined;
+  const lines = rows.map((row) => [row["col_name"], row["data_type"]] as [string, string]);
+  const columnCount = lines.findIndex(([, type]) => !type);
+  const details = new Map(lines.slice(lines.findIndex(([name]) => name === "# Detailed Table Information")));
+  return {
+    format: details.get("Provider"),
+    types: lines.slice(0, columnCount).map(([, type]) => type),
+    isPartitioned: lines.some(([name]) => name === "# Partition Information"),
+    isInSessionCatalog: details.get("Name")?.startsWith("spark_catalog.") ?? true,
+  };
+}
+
+function isPlain(format: string = ""): boolean {
+  return /(?:^|\.)(?:parquet|orc|avro|csv|json|xml|text)$/i.test(format);
+}
+
+/** True if Spark stages an insert itself. */
+async function isDynamic(session: SparkSession, table: CatalogTable, signal: AbortSignal): Promise<boolean> {
+  const key = "spark.sql.sources.partitionOverwriteMode";
+  return table.isPartitioned && (await settingOf(session, key, signal))?.toLowerCase() === "dynamic";
+}
+
+async function removesRowsFirst(table: CatalogTable, { session, target, run }: TableSave): Promise<boolean> {
+  const { signal } = run.scope;
+  if (target.mode !== "overwrite") return false;
+  if (target.isInsert) return isPlain(table.format) && !(await isDynamic(session, table, signal));
+  if (!table.isInSessionCatalog) return isPlain(table.format);
+  // To write plain files, this catalog drops a table of any format.
+  const format = target.format ?? (await settingOf(session, "spark.sql.sources.default", signal)) ?? "parquet";
+  return isPlain(format) || format.toLowerCase() === "hive";
+}
+
+/** Fails if a number does not fit its column. Spark converts it only during the write. */
+async function checkNumbers(
+  { relation, columns: names }: NamedRelation,
+  { types }: CatalogTable,
+  { session, plan: { schema }, run }: TableSave,
+): Promise<void> {
+  const casts = schema.flatMap(({ type }, index) => {
+    const [name = "", stored = ""] = [names[index], types[index]];
+    const mayOverflow = isNumeric(type) && /^(?:\w*int$|decimal)/.test(stored) && stored !== sparkTypeText(type);
+    return mayOverflow ? [alias(parsed(`string(max(CAST(${quoted(name)} AS ${stored})))`), name)] : [];
+  });
+  if (casts.length === 0 || types.length !== schema.length) return;
+  const { signal } = run.scope;
+  if ((await settingOf(session, "spark.sql.storeAssignmentPolicy", signal))?.toLowerCase() !== "legacy")
+    await fetchRows(session, projected(relation, casts), { signal });
+}
+
+/** Adds a query without its rows, so that Spark still rejects one that reads the target. A failure would lose such rows for good. */
+function withInputsOf(leftInput: RelationInit, { relation: input }: NamedRelation): RelationInit {
+  const rightInput: RelationInit = { relType: { case: "limit", value: { input, limit: 0 } } };
+  return { relType: { case: "setOp", value: { leftInput, rightInput, setOpType: SetOpType.UNION, isAll: true } } };
+}
