@@ -66,7 +66,7 @@ export async function checkOverwrites({ check, tutti, spark, hosts }: ClusterTri
   });
 }
 
-export async function checkCatalog({ check, spark }: ClusterTrial): Promise<void> {
+export async function checkCatalog({ check, spark, hosts }: ClusterTrial): Promise<void> {
   const writer = (value: string) => spark.rangeFrame(3).selectExpr(`${value} as id`).write.mode("overwrite");
   await check("catalog: an overwrite whose query fails keeps the old rows of a table", async () => {
     const [plain, delta] = [newName(), newName()];
@@ -84,7 +84,10 @@ export async function checkCatalog({ check, spark }: ClusterTrial): Promise<void
     for (const name of [plain, delta]) assert.equal(await spark.table(name).count(), 3);
   });
   await check("catalog: an overwrite replaces the rows of a table", async () => {
-    const name = newName();
+    // The store lists the directories of a dropped table for a while, and Spark then cannot create it again.
+    const database = newName();
+    await spark.sql(`create database ${database} location 'file:${hosts.drive}/${database}'`, {}).collect();
+    const name = `${database}.numbers`;
     await writer("int(id)").saveAsTable(name);
     const twice = udf([t.long], t.long, (id) => id * 2n);
     for (const [method, id] of [
