@@ -14,7 +14,7 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.TimeUnit;
 import org.apache.spark.TaskContext;
 
-/** A reusable Node.js process. Each session has its own class loader, and so its own pool. */
+/** A reusable Node.js process. Clients never share one, because the command has their id. */
 final class NodeProcess {
   private static final ConcurrentLinkedDeque<NodeProcess> IDLE = new ConcurrentLinkedDeque<>();
   /** An idle process then gets five seconds to dispose its values, so it is gone after 30. */
@@ -23,6 +23,7 @@ final class NodeProcess {
   private static final int TAIL_CHARACTERS = 8000;
 
   private final String[] command;
+  private final File folder = Store.sessionFolder();
   private final Process process;
   private final DataInputStream in;
   private final DataOutputStream out;
@@ -47,7 +48,7 @@ final class NodeProcess {
   private NodeProcess(String[] command, TaskContext task) throws IOException {
     this.command = command;
     this.task = task;
-    process = new ProcessBuilder(command).directory(Store.JAR.getParentFile()).start();
+    process = new ProcessBuilder(command).directory(folder).start();
     in = new DataInputStream(process.getInputStream());
     out = new DataOutputStream(process.getOutputStream());
     logger = start("tutti-node-log", this::log);
@@ -105,7 +106,7 @@ final class NodeProcess {
       kill();
     }
     IDLE.remove(this);
-    new File(Store.JAR.getParentFile(), "tutti-" + process.pid() + ".scratch").delete();
+    new File(folder, "tutti-" + process.pid() + ".scratch").delete();
   }
 
   private void log() {

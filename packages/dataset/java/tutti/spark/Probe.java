@@ -25,7 +25,7 @@ final class Probe {
         .put("cpu", System.getProperty("os.arch"))
         .put("hasMusl", maps.exists() && Files.readString(maps.toPath(), StandardCharsets.ISO_8859_1).contains("/ld-musl"));
     try {
-      Process process = new ProcessBuilder(command).directory(Store.JAR.getParentFile()).redirectErrorStream(true).start();
+      Process process = new ProcessBuilder(command).directory(Store.sessionFolder()).redirectErrorStream(true).start();
       try {
         boolean hasEnded = process.waitFor(60, TimeUnit.SECONDS);
         InputStream output = process.getInputStream();

@@ -1,7 +1,11 @@
 package tutti.spark;
 
 import java.io.File;
+import java.io.IOException;
+import java.net.JarURLConnection;
 import java.net.URISyntaxException;
+import java.net.URL;
+import java.util.Collections;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -16,8 +20,7 @@ import org.apache.spark.rdd.RDD;
  * reason, values are only ever cast to classes of Spark and Java. The thread frees them when Spark has deleted the session's files.
  */
 final class Store extends Thread implements Supplier<Map<String, Object>> {
-  /** On an executor, the session's archives are beside this file. */
-  static final File JAR = jarFile();
+  private static final File JAR = jarFile();
   private static final String NAME = "tutti-store " + JAR;
   private static Map<String, Object> found;
 
@@ -68,6 +71,25 @@ final class Store extends Thread implements Supplier<Map<String, Object>> {
     Store store = new Store();
     store.start();
     return found = store.objects;
+  }
+
+  /**
+   * Returns the folder with the archives of the current task's session, which is that of the session's copy of the jar.
+   *
+   * This class may come from another copy, one folder higher. A job without a session, as a stream of Delta runs one, adds the jars of
+   * all sessions to the executor's parent class loader.
+   */
+  static File sessionFolder() {
+    try {
+      for (URL copy : Collections.list(Thread.currentThread().getContextClassLoader().getResources("tutti/spark/Store.class"))) {
+        if (!copy.toString().startsWith("jar:file:")) continue;
+        File folder = new File(((JarURLConnection) copy.openConnection()).getJarFileURL().toURI()).getCanonicalFile().getParentFile();
+        if (JAR.getParentFile().getCanonicalFile().equals(folder.getParentFile())) return folder;
+      }
+      return JAR.getParentFile();
+    } catch (IOException | URISyntaxException error) {
+      throw new IllegalStateException(error);
+    }
   }
 
   private static File jarFile() {
