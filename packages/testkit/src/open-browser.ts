@@ -87,7 +87,7 @@ export async function openBrowser(program: string = "chromium"): Promise<Browser
     async close() {
       child.kill();
       if (child.exitCode === null) await once(child, "exit");
-      await rm(profile, { recursive: true, force: true });
+      await rm(profile, { recursive: true, force: true, maxRetries: 10 });
     },
   };
 }
