@@ -30,8 +30,8 @@ export interface OperationOptions {
   readonly onProgress?: QueryOptions["onProgress"] | undefined;
 }
 
-/** The server keeps responses until the client has released them. */
-const unreleasedBytesMax = 1024 * 1024;
+/** The server keeps responses until the client has released them. Each release is a request, which costs both sides CPU time. */
+const unreleasedBytesMax = 8 * 1024 * 1024;
 
 /**
  * Runs a plan and returns its responses.
