@@ -1,4 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { dirname } from "node:path";
 import type { Plugin } from "esbuild";
 import { joinChunks, packageConfig } from "../../tsup.base.ts";
 
@@ -20,7 +22,7 @@ const engineApi: Plugin = {
       kind === "require-call" ? undefined : { path, namespace: "named" },
     );
     build.onLoad({ filter: /./, namespace: "named" }, ({ path }) => {
-      const folder = `node_modules/${path}/lib`;
+      const folder = dirname(createRequire(import.meta.url).resolve(path));
       const names = readdirSync(folder, { recursive: true, encoding: "utf8" })
         .filter((file) => file.endsWith(".js"))
         .flatMap((file) => readFileSync(`${folder}/${file}`, "utf8").match(/(?<=\bexports(?:\.|, "))[a-z]\w*/gi) ?? []);
