@@ -10,10 +10,12 @@ import { admission } from "./admission.ts";
 import { NativeResult, type EngineColumn, type EngineResult } from "./engine-result.ts";
 import type { JsLoans } from "./js-registry.ts";
 import type { MacroCatalog } from "./macro-catalog.ts";
+import type { PreparedQueries } from "./prepared-queries.ts";
 
 export interface ConnectionParts {
   readonly loans: JsLoans;
   readonly macros: MacroCatalog;
+  readonly prepared: PreparedQueries;
   readonly scope: QueryScope;
   /** Takes the connection instead of closing it, if it has only run queries to their end, and so is as good as new. */
   readonly recycle: () => void;
@@ -22,6 +24,8 @@ export interface ConnectionParts {
 export interface OpenOptions {
   /** True if the result is computed at once, which is faster for few rows. */
   readonly isShort?: boolean;
+  /** True if a short query may stay on the connection as a prepared statement. */
+  readonly mayPrepare?: boolean;
 }
 
 /**
@@ -116,9 +120,10 @@ export class EngineConnection {
   }
 
   /** Runs a query whose result is read chunk by chunk. */
-  async open(sql: string, { isShort = false }: OpenOptions = {}): Promise<EngineResult> {
+  async open(sql: string, { isShort = false, mayPrepare = false }: OpenOptions = {}): Promise<EngineResult> {
+    const runner = mayPrepare ? this.#parts.prepared : this.#native;
     const result = await this.#statement(sql, "restartable", async (text) =>
-      isShort ? (this.#result = new NativeResult(await this.#native.run(text))) : await this.#stream(text),
+      isShort ? (this.#result = new NativeResult(await runner.run(text))) : await this.#stream(text),
     );
     return {
       columns: () => this.#call("brief", () => Promise.resolve(result.columns())),

@@ -15,6 +15,7 @@ import { EngineConnection } from "./engine-connection.ts";
 import { fromEngine } from "./engine-error.ts";
 import { JsRegistry } from "./js-registry.ts";
 import { MacroCatalog } from "./macro-catalog.ts";
+import { PreparedQueries } from "./prepared-queries.ts";
 
 export interface ConnectOptions extends Partial<TaskOptions> {
   /** Aborting its signal ends the statement in flight, and rejects later ones. */
@@ -30,6 +31,7 @@ interface OpenedInstance {
 interface IdleConnection {
   readonly timeZone: string;
   readonly native: DuckDBConnection;
+  readonly prepared: PreparedQueries;
 }
 
 const idleMax = 8;
@@ -54,11 +56,12 @@ class EngineInstance {
     const at = this.#idle.findLastIndex((one) => one.timeZone === timeZone);
     const [reused] = at < 0 ? [] : this.#idle.splice(at, 1);
     const native = reused?.native ?? (await runNative(() => openConnection(database, timeZone)));
+    const prepared = reused?.prepared ?? new PreparedQueries(native);
     const recycle = (): void => {
-      this.#idle.push({ timeZone, native });
+      this.#idle.push({ timeZone, native, prepared });
       if (this.#isClosed || this.#idle.length > idleMax) this.#idle.shift()?.native.closeSync();
     };
-    return new EngineConnection(native, { loans: registry.openLoans(), macros, scope, recycle });
+    return new EngineConnection(native, { loans: registry.openLoans(), macros, prepared, scope, recycle });
   }
 
   async close(): Promise<void> {

@@ -1,4 +1,5 @@
 import type { QueryRun } from "../../frame/session/frame-engine.ts";
+import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { mayRewrite, rewritePlan } from "../../plan/rewrites/rewrite-plan.ts";
 import type { EngineConnection } from "../connection/engine-connection.ts";
 import { fromEngine } from "../connection/engine-error.ts";
@@ -12,7 +13,7 @@ import { withRoom } from "../sql/with-room.ts";
 import type { Compile, EngineHost, SqlSource } from "../stages/engine-host.ts";
 import { plannedTableOf } from "../tables/open-tables.ts";
 import type { ContextConnections } from "./context-connections.ts";
-import { openLeaves } from "./open-leaves.ts";
+import { dataSourcesOf, openLeaves } from "./open-leaves.ts";
 
 /** Runs statements on the connections of a context. Each has its own connection, which ends with it. */
 export function createHost(connections: ContextConnections, scans: ScanFinder): EngineHost {
@@ -57,12 +58,13 @@ export function createHost(connections: ContextConnections, scans: ScanFinder): 
     compile,
     execute: (plan, use, run) => withConnection((connection) => start(plan, { connection, run, use }), run.scope),
     async *stream(source, run, isShort = false) {
+      const mayPrepare = isShort && "kind" in source && isPreparable(source);
       const connection = await connect(run.scope);
       try {
         const opened = await start(source, {
           connection,
           run,
-          use: (sql) => openQuery(sql, source.schema, { connection, isShort }),
+          use: (sql) => openQuery(sql, source.schema, { connection, isShort, mayPrepare }),
         });
         yield* batchesOf(opened);
       } catch (thrown) {
@@ -73,6 +75,12 @@ export function createHost(connections: ContextConnections, scans: ScanFinder): 
       }
     },
   };
+}
+
+/** True if a plan reads only cached frames and at most one Parquet scan. Preparing a statement opens the files of each scan once more. */
+function isPreparable(plan: ResolvedPlan): boolean {
+  const others = dataSourcesOf(plan).filter(({ kind }) => kind !== "kept");
+  return others.length <= 1 && others.every((node) => node.kind === "scan" && node.scan.format === "parquet");
 }
 
 interface StartParts<T> {
