@@ -1,4 +1,4 @@
-import { mkdtemp, open, rm } from "node:fs/promises";
+import { mkdtemp, open, readdir, readlink, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test, vi } from "vitest";
@@ -38,6 +38,23 @@ test("a directory that the system cannot sync, as on Windows, is no error, but a
     await expect(createFileDisk(directory).syncDirectory()).rejects.toThrow("EIO");
   } finally {
     refusal.mockRestore();
+    await rm(directory, { recursive: true });
+  }
+});
+
+test.runIf(process.platform === "linux")("removed files hold no space once the directory is released", async () => {
+  const directory = await mkdtemp(join(tmpdir(), "tutti-remove-"));
+  try {
+    const disk = createFileDisk(directory);
+    const lock = await disk.lock?.();
+    await writeFile(join(directory, "old"), "entries");
+    await disk.remove("old");
+    expect(await readdir(directory)).not.toContain("old");
+    await lock?.release();
+    const descriptors = await readdir("/proc/self/fd");
+    const targets = await Promise.all(descriptors.map((fd) => readlink(`/proc/self/fd/${fd}`).catch(() => "")));
+    expect(targets.filter((target) => target.startsWith(directory))).toEqual([]);
+  } finally {
     await rm(directory, { recursive: true });
   }
 });
