@@ -17,6 +17,9 @@ type FooterFile = Omit<ScanFile, "remote">;
 /** Footers by their signatures, and by the name and the version of a file, so that the next query does not read them again. */
 const known = new Map<string, ParquetFooter>();
 const knownMax = 20_000;
+/** A service would otherwise keep the footers of files that were removed hours ago. */
+const knownMsMax = 5 * 60_000;
+let knownSinceMs = 0;
 
 /** Up to this many files, reading all their schemas takes less than a query that finds the distinct ones. */
 const fewFilesMax = 16;
@@ -26,7 +29,10 @@ export async function parquetFooters(
   files: readonly FooterFile[],
   engine: EngineConnection,
 ): Promise<ReadonlyMap<string, ParquetFooter>> {
-  if (known.size >= knownMax) known.clear();
+  if (known.size >= knownMax || performance.now() - knownSinceMs > knownMsMax) {
+    known.clear();
+    knownSinceMs = performance.now();
+  }
   const versions = new Map(files.map((file) => [plainName(file.source), `${file.path}\0${versionKey(file)}`]));
   const footers = new Map(Array.from(versions, ([source, version]) => [source, known.get(version)]));
   const unknown = [...footers.keys()].filter((source) => footers.get(source) === undefined);
