@@ -63,6 +63,9 @@ await tally.check("heaps and handles level off", () => {
       assert.ok(late <= 1.1 * early + 5, `${name} has grown from ${early} to ${late}`);
     }
 });
+await tally.check("the first instance still runs the streams", async () =>
+  assert.ok((await streamingInstance(shop)) === instances[0]),
+);
 await tally.check("each acknowledged order is in the table and the report once", () => customers.settle());
 await tally.check("no instance ends by itself", () => assert.ok(instances.every((one) => one.crashCount === 0)));
 await Promise.all(instances.map((one) => one.stop("SIGTERM")));
