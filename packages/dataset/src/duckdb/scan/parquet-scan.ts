@@ -118,10 +118,12 @@ async function groupsOf(files: readonly ScanFile[], engine: EngineConnection): P
     ...(await intactFooters(files, engine)),
     ...(await parquetFooters(files.slice(0, 1), engine)),
   ]);
-  const byFooter = Map.groupBy(files, ({ source }) => footers.get(plainName(source)));
-  return [...byFooter].flatMap(([footer, same]) =>
-    footer === undefined ? [] : { columns: footer.columns, path: plainName(same[0]?.path ?? ""), files: same },
-  );
+  const bySignature = Map.groupBy(files, ({ source }) => footers.get(plainName(source))?.signature);
+  return [...bySignature.values()].flatMap((same) => {
+    const { source, path } = same[0] as ScanFile;
+    const footer = footers.get(plainName(source));
+    return footer === undefined ? [] : { columns: footer.columns, path: plainName(path), files: same };
+  });
 }
 
 function storedColumn(sql: string, node: StoredNode, scan: ScanNode): Pick<FoundColumn, "type" | "sql" | "stored"> {
