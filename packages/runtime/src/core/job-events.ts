@@ -76,7 +76,7 @@ export interface JobEvents {
       readonly atMs: number;
     },
   ];
-  /** The attempt was stopped because another one was faster. */
+  /** The attempt was stopped because another one was faster. If it still waited for a worker, it had no `taskStarted`. */
   taskStopped: [event: TaskAttempt & { readonly jobId: number; readonly atMs: number }];
   /** An attempt at a task has succeeded. */
   taskFinished: [

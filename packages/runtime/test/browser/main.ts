@@ -197,8 +197,11 @@ function checkTasks({ tasks }: Shown, ofJob: readonly MemberEvent[]): void {
   assert.deepEqual(tasks.map(([task]) => task).toSorted(), named("taskStarted").map(textOf).toSorted());
   const withOutcome = (wanted: string): number => tasks.filter(([, outcome]) => outcome === wanted).length;
   assert.equal(withOutcome("done"), named("taskFinished").length);
+  // An attempt can be stopped while it still waits for a worker. The page shows only those that have started.
+  const attemptOf = (event: MemberEvent): string => `${textOf(event)}.${String(event["attempt"])}`;
+  const started = new Set(named("taskStarted").map(attemptOf));
   // An attempt that fails while a speculative one runs has no event of its end. It counts as stopped.
-  assert.ok(withOutcome("stopped") >= named("taskStopped").length);
+  assert.ok(withOutcome("stopped") >= named("taskStopped").filter((one) => started.has(attemptOf(one))).length);
   assert.equal(withOutcome("running"), 0);
   const overtaking = tasks.filter(([, , overtakes]) => overtakes).length;
   assert.equal(overtaking, named("taskStarted").filter(({ overtakes }) => overtakes === true).length);
