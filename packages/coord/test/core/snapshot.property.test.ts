@@ -36,9 +36,11 @@ test("a restored machine has the same bytes and the same replies as the original
         for (const one of after) {
           const request = { serverId: 1, sessionId: world.sessionId, xid: 1, ids: [], op: one };
           const moment = { position: 1n, epoch: 0n, wallMs: 9n };
-          const [left, right] = [world.machine, twin].map((machine) =>
-            machine.apply(1n, machine.prepare(request, moment)),
-          );
+          const [left, right] = [world.machine, twin].map((machine) => {
+            const result = machine.apply(1n, machine.prepare(request, moment));
+            // The leader's transaction decides the order in which ephemerals are deleted. A snapshot does not keep one.
+            return one.type === "closeSession" ? { ...result, changes: new Set(result.changes) } : result;
+          });
           expect(left).toEqual(right);
         }
         for (const { tree } of [world.machine, twin]) {

@@ -65,7 +65,7 @@ describe("hold", () => {
   test("rejects if the session ended while the function ran, but not if it ends during the release", async () => {
     const world = await World.open();
     const holdUntil = async (end: (signal: AbortSignal) => Promise<unknown>, path: string): Promise<string> => {
-      const { session, proxy } = await world.link({ sessionTimeoutMs: 200 });
+      const { session, proxy } = await world.link({ sessionTimeoutMs: 1000 });
       return codeOf(
         createLock(session, path).hold(({ signal }) => {
           proxy.refuse(true);
