@@ -58,7 +58,11 @@ export default defineConfig({
           // With `root`, each project would transform the packages that it imports again.
           dir: `packages/${name}`,
           include: ["test/**/*.test.ts"],
-          exclude: ["**/*.{long,isolated,plants}.test.ts", ...otherTargets, ...otherNodes],
+          exclude: [
+            "**/*.{long,isolated,plants}.test.ts",
+            ...otherTargets,
+            ...otherNodes.map((file) => file.replace(`packages/${name}/`, "")),
+          ],
           // Shared processes save a third of the time. Servers of others are started once for each process, and end with its file.
           isolate: target !== undefined,
         },

@@ -1,12 +1,14 @@
 /** Tests that run from Node.js 22.22 on: the Kafka client needs that version, and `setDefaultCACertificates` and `threadCpuUsage` 22.19. */
 export const newerNodeTests: readonly string[] = [
-  "test/kafka/client.test.ts",
-  "test/remote/connect.test.ts",
-  "test/files/http/http-download.test.ts",
-  "test/files/hdfs/hdfs.test.ts",
-  "test/client/changed-topics.test.ts",
-  "test/client/codecs.test.ts",
-  "test/client/untyped-calls.test.ts",
-  "test/security/acls.test.ts",
-  "test/closure/capture.test.ts",
+  "packages/dataset/test/kafka/client.test.ts",
+  "packages/topics/test/remote/connect.test.ts",
+  "packages/dataset/test/files/http/http-download.test.ts",
+  "packages/dataset/test/files/hdfs/hdfs.test.ts",
+  "packages/topics/test/client/changed-topics.test.ts",
+  "packages/topics/test/client/codecs.test.ts",
+  "packages/topics/test/client/untyped-calls.test.ts",
+  "packages/topics/test/security/acls.test.ts",
+  "packages/topics/test/options.test.ts",
+  "packages/topics/test/stored/0.1.3.test.ts",
+  "packages/runtime/test/closure/capture.test.ts",
 ];
