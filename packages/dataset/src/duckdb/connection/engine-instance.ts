@@ -88,6 +88,8 @@ class EngineInstance {
       temp_directory: this.#directory.path,
       // This rule drops `r.b IS NULL` from `LEFT JOIN r ON … AND r.b IS NULL WHERE r.a IS NULL`, which loses rows.
       disabled_optimizers: "outer_join_simplification",
+      // This cache holds no data of local files, but keeps an entry for each one that was read, also after its removal.
+      enable_external_file_cache: "false",
       autoinstall_known_extensions: "false",
       autoload_known_extensions: "false",
     });

@@ -1,12 +1,13 @@
 import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { releaseFiles } from "../../../src/duckdb/scan/release-files.ts";
-import { connectEngine } from "../../../src/duckdb/connection/engine-instance.ts";
+import { addInstance, connectEngine } from "../../../src/duckdb/connection/engine-instance.ts";
 import { createScanFinder } from "../../../src/duckdb/scan/scan-finder.ts";
 import { createTextCopies } from "../../../src/duckdb/scan/text-copies.ts";
 import { createRemoteCopies } from "../../../src/files/remote-copies.ts";
+import { sqlText } from "../../../src/plan/functions/sql-type.ts";
 import type { ScanNode } from "../../../src/plan/plan-node.ts";
 import { openWithFolder } from "../../open-with-folder.ts";
 
@@ -34,4 +35,16 @@ test("a file can be read again, whenever another query has released its copy", a
   }
   await engine.close();
   await tools.copies.close();
+});
+
+test("the engine keeps no memory for a Parquet file that it has read", async () => {
+  onTestFinished(addInstance(directory, {}));
+  const engine = await connectEngine({ instanceId: directory });
+  onTestFinished(() => engine.close());
+  const file = sqlText(path.join(directory, "once.parquet"));
+  await engine.run(`COPY (SELECT 1 AS a) TO ${file}`);
+  expect(await engine.rows(`FROM ${file}`)).toEqual([[1]]);
+  expect(
+    await engine.rows("SELECT tag FROM duckdb_memory() WHERE tag LIKE '%CACHE' AND memory_usage_bytes > 0"),
+  ).toEqual([]);
 });
