@@ -18,7 +18,8 @@ function jobOf(exportName: string, partitionCount: number): JobGraph {
 describe("a worker process that is short of memory", () => {
   test("ends the task that uses most memory, takes no other tasks meanwhile, and goes on", async () => {
     const memoryBytesMax = 600 * 1024 * 1024;
-    cluster = await startTestCluster({ workerCount: 1, slots: 2, settings: { memoryBytesMax } });
+    // If a stall on a busy machine broke the link, the task would get a second attempt.
+    cluster = await startTestCluster({ workerCount: 1, slots: 2, silenceMs: 30_000, settings: { memoryBytesMax } });
     const { executor, processes } = cluster;
     const before = processes[0]?.pid;
     const pauses: boolean[] = [];
