@@ -39,6 +39,13 @@ export default {
       to: { path: "^packages/((consensus|coord|topics|dataset)/|runtime/src/cluster/)" },
     },
     {
+      name: "shipping-knows-no-executor",
+      comment: "threads, clusters and Spark all send functions and projects with it",
+      severity: "error",
+      from: { path: "^packages/runtime/src/shipping/" },
+      to: { path: "^packages/runtime/src/(calls|executor|hosted)/" },
+    },
+    {
       name: "cluster-sees-coord-and-nothing-else",
       severity: "error",
       from: { path: "^packages/runtime/src/cluster/" },

@@ -10,5 +10,5 @@ export const newerNodeTests: readonly string[] = [
   "packages/topics/test/security/acls.test.ts",
   "packages/topics/test/options.test.ts",
   "packages/topics/test/stored/0.1.3.test.ts",
-  "packages/runtime/test/closure/capture.test.ts",
+  "packages/runtime/test/shipping/closure/capture.test.ts",
 ];

@@ -1,15 +1,15 @@
 // For users.
 export { broadcast, type Broadcast, type BroadcastShipment, type CapturedBroadcast } from "./broadcast/broadcast.ts";
 export type { BroadcastPayload } from "./broadcast/payload.ts";
-export { captureClosures, type CapturedClosures } from "./closure/capture.ts";
-export type { ModuleReference } from "./closure/graph.ts";
-export { reviveClosures } from "./closure/revive.ts";
-export { withBindings } from "./closure/bindings.ts";
+export { captureClosures, type CapturedClosures } from "./shipping/closure/capture.ts";
+export type { ModuleReference } from "./shipping/closure/graph.ts";
+export { reviveClosures } from "./shipping/closure/revive.ts";
+export { withBindings } from "./shipping/closure/bindings.ts";
 export { createExecutor, type ExecutorOptions } from "./executor/create-executor.ts";
-export { perThread } from "./state/per-thread.ts";
-export type { ProjectOptions } from "./project/project-options.ts";
+export { perThread } from "./shipping/state/per-thread.ts";
+export type { ProjectOptions } from "./shipping/project/project-options.ts";
 export type { Logger } from "./logger.ts";
-export type { StateOptions } from "./state/state-options.ts";
+export type { StateOptions } from "./shipping/state/state-options.ts";
 export { reportProgress } from "./calls/call-notes.ts";
 export { move, type Movable } from "./calls/moved.ts";
 export type {
@@ -49,8 +49,8 @@ export { threadPoolSize } from "./executor/thread-pool-size.ts";
 export { nativeMemoryBytes } from "./executor/native-memory.ts";
 export { processMemoryBytes } from "./executor/process-memory.ts";
 export { urlBeside } from "./executor/module-file.ts";
-export { onlyReads } from "./closure/only-reads.ts";
-export { returnsArrayLiteral } from "./closure/returns-array-literal.ts";
+export { onlyReads } from "./shipping/closure/only-reads.ts";
+export { returnsArrayLiteral } from "./shipping/closure/returns-array-literal.ts";
 export { decodeRows, encodeRows, markPlainTuples } from "./codec/rows-codec.ts";
 export { copyRows } from "./codec/row-copier.ts";
 export { registerValueClass } from "./codec/value-classes.ts";

@@ -20,7 +20,7 @@ import {
   runNative,
   traceJobs,
 } from "../src/index.ts";
-import { writeFolder } from "./project/write-folder.ts";
+import { writeFolder } from "./shipping/project/write-folder.ts";
 
 /** A job that fails its validation, after the check of the options. So no call needs a worker. */
 const invalidJob: JobGraph = { name: "empty", stages: [] };

@@ -1,5 +1,5 @@
-import { captureWithState, type SentClosures } from "../closure/capture.ts";
-import type { StateWatch } from "../state/state-watch.ts";
+import { captureWithState, type SentClosures } from "../shipping/closure/capture.ts";
+import type { StateWatch } from "../shipping/state/state-watch.ts";
 import type { AnyFunction } from "../core/job.ts";
 import type { CallLane } from "./call-lane.ts";
 

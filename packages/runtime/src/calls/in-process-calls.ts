@@ -1,11 +1,11 @@
 import { setImmediate } from "node:timers/promises";
-import { checkClosuresWherePossible } from "../closure/check-where-possible.ts";
+import { checkClosuresWherePossible } from "../shipping/closure/check-where-possible.ts";
 import type { AnyFunction } from "../core/job.ts";
 import { checkTravels } from "../codec/serialized-values.ts";
 import type { BatchEnd, BatchStart, Call, CallAnswer, CallLane } from "./call-lane.ts";
 import { batchLateMs, callWithNotes, type CallNote } from "./call-notes.ts";
 import { RuntimeError } from "../runtime-error.ts";
-import type { InProcessState } from "../state/in-process-state.ts";
+import type { InProcessState } from "../shipping/state/in-process-state.ts";
 import { copyArguments } from "../codec/row-copier.ts";
 
 /** A batch yields to the event loop after this time. */

@@ -5,7 +5,7 @@ import { createBatchLeases, type WithLease } from "./batch-leases.ts";
 import type { BatchEnd, BatchStart, Call, CallLane, RunningBatch } from "./call-lane.ts";
 import { createFunctionTable, type SentFunction } from "./function-table.ts";
 import { noteReceiver, receivedAnswers } from "./received-answers.ts";
-import type { StateWatch } from "../state/state-watch.ts";
+import type { StateWatch } from "../shipping/state/state-watch.ts";
 
 /** Runs calls on the threads of a pool that jobs use, too. */
 export function createThreadCalls(pool: ThreadPool, slotCount: number, watch: StateWatch): CallLane<SentFunction> {

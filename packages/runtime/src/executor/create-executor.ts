@@ -4,7 +4,7 @@ import type { Executor } from "./executor.ts";
 import { createInProcessExecutor } from "./in-process.ts";
 import { createCheckedThreadExecutor, type ThreadExecutorOptions } from "./threads.ts";
 import { poolRules } from "./option-checks.ts";
-import { stateNames } from "../state/state-options.ts";
+import { stateNames } from "../shipping/state/state-options.ts";
 
 /** Options of {@link createExecutor}. */
 export interface ExecutorOptions extends Omit<ThreadExecutorOptions, "threadsMax"> {

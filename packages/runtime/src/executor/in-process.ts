@@ -2,7 +2,7 @@ import { tmpdir } from "node:os";
 import { setImmediate, setTimeout } from "node:timers/promises";
 import { assert, checkOptions } from "@tutti/stdx";
 import { createInProcessCalls } from "../calls/in-process-calls.ts";
-import { checkClosuresWherePossible } from "../closure/check-where-possible.ts";
+import { checkClosuresWherePossible } from "../shipping/closure/check-where-possible.ts";
 import type { AnyFunction, JobGraph, TaskAttempt } from "../core/job.ts";
 import { checkLogger } from "../logger.ts";
 import { RuntimeError } from "../runtime-error.ts";
@@ -13,8 +13,8 @@ import type { Executor } from "./executor.ts";
 import type { AttemptOutput, Lane } from "./lane.ts";
 import { loadTask } from "./load-task.ts";
 import { readBlock, readingBlocks, type SpilledBlock } from "./stored-block.ts";
-import { createInProcessState, type InProcessState } from "../state/in-process-state.ts";
-import { stateNames, threadStateOf, type StateOptions } from "../state/state-options.ts";
+import { createInProcessState, type InProcessState } from "../shipping/state/in-process-state.ts";
+import { stateNames, threadStateOf, type StateOptions } from "../shipping/state/state-options.ts";
 
 /** A task yields to the event loop after this time, so that timers are at most one frame of a screen late. */
 const yieldAfterMs = 12;

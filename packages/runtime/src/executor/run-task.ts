@@ -1,4 +1,4 @@
-import { reviveWith, type Surroundings } from "../closure/revive.ts";
+import { reviveWith, type Surroundings } from "../shipping/closure/revive.ts";
 import type { Stage } from "../core/job.ts";
 import type { TaskContext, TaskFunction, TaskMeter } from "../core/task.ts";
 import type { AnnouncedStage } from "./announcement.ts";

@@ -1,13 +1,13 @@
 import type { BroadcastShipment } from "../broadcast/broadcast.ts";
 import type { CallNote, WantedNotes } from "../calls/call-notes.ts";
-import type { Relocation } from "../closure/relocation.ts";
+import type { Relocation } from "../shipping/closure/relocation.ts";
 import type { TaskNote } from "../core/task.ts";
 import type { AnnouncedFunction, AnnouncedStage } from "./announcement.ts";
 import type { AttemptPlace } from "./attempt-blocks.ts";
 import type { StoredBlock } from "./stored-block.ts";
-import type { ModuleReference } from "../closure/graph.ts";
-import type { DriverWarning } from "../state/expected-state.ts";
-import type { Variables } from "../state/state-options.ts";
+import type { ModuleReference } from "../shipping/closure/graph.ts";
+import type { DriverWarning } from "../shipping/state/expected-state.ts";
+import type { Variables } from "../shipping/state/state-options.ts";
 
 /** Messages to a thread. A stage is announced to each thread once, before its first task there. */
 export type ToThread =

@@ -1,6 +1,6 @@
 import { RuntimeError } from "../runtime-error.ts";
 import { checkThreadsStart, startThread, type Thread, type ThreadOptions } from "./thread.ts";
-import { fitsProfile, type ThreadProfile } from "./thread-profile.ts";
+import { fitsProfile, type ThreadProfile } from "../shipping/state/thread-profile.ts";
 
 /** Starts threads when they are needed, lends each to one task at a time, and replaces threads that ended. */
 export interface ThreadPool {

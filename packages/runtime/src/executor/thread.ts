@@ -1,7 +1,7 @@
 import { Worker, type WorkerOptions } from "node:worker_threads";
 import type { CapturedBroadcast } from "../broadcast/broadcast.ts";
 import type { CallNote } from "../calls/call-notes.ts";
-import { readableFormat } from "../closure/wire.ts";
+import { readableFormat } from "../shipping/closure/wire.ts";
 import { RuntimeError } from "../runtime-error.ts";
 import { endThread, hasAddon, mayBeInAddon } from "./end-thread.ts";
 import { restoreBuffers, withBuffers } from "./keep-buffers.ts";
@@ -22,9 +22,9 @@ import type {
 import { expandAnswer, type ShortAnswer } from "./thread-messages.ts";
 import { callsWord, createThreadWords, endingWord, threadData, type ThreadWords } from "./thread-words.ts";
 import { watchBatch, type OnBatchNews } from "./batch-watch.ts";
-import { followEnv, workerOptionsOf, type ThreadProfile } from "./thread-profile.ts";
-import type { DriverWarning } from "../state/expected-state.ts";
-import { disposeMsMax } from "../state/thread-values.ts";
+import { followEnv, workerOptionsOf, type ThreadProfile } from "../shipping/state/thread-profile.ts";
+import type { DriverWarning } from "../shipping/state/expected-state.ts";
+import { disposeMsMax } from "../shipping/state/thread-values.ts";
 
 const workerUrl: string = urlBeside(import.meta.url, "thread-worker");
 

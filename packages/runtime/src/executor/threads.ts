@@ -2,7 +2,7 @@ import { tmpdir, totalmem } from "node:os";
 import { assert, checkOptions, showValue, type OptionNames } from "@tutti/stdx";
 import type { SentFunction } from "../calls/function-table.ts";
 import { createThreadCalls } from "../calls/thread-calls.ts";
-import { captureWithState } from "../closure/capture.ts";
+import { captureWithState } from "../shipping/closure/capture.ts";
 import type { JobGraph, TaskAttempt } from "../core/job.ts";
 import { checkLogger } from "../logger.ts";
 import { RuntimeError } from "../runtime-error.ts";
@@ -17,9 +17,9 @@ import { processMemoryBytes, defaultThreadCount, mainBytes, threadBytes } from "
 import type { ToThread } from "./thread-messages.ts";
 import type { Thread } from "./thread.ts";
 import { poolRules } from "./option-checks.ts";
-import { reportWarning } from "../state/sealed-digest.ts";
-import { stateNames, threadStateOf, type StateOptions } from "../state/state-options.ts";
-import { createStateWatch, type StateWatch } from "../state/state-watch.ts";
+import { reportWarning } from "../shipping/state/sealed-digest.ts";
+import { stateNames, threadStateOf, type StateOptions } from "../shipping/state/state-options.ts";
+import { createStateWatch, type StateWatch } from "../shipping/state/state-watch.ts";
 
 const optionNames: OptionNames<ThreadExecutorOptions> = {
   threadsMax: true,

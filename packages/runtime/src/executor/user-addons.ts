@@ -3,7 +3,7 @@ import path from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { parentPort } from "node:worker_threads";
 import { RuntimeError } from "../runtime-error.ts";
-import { threadValues } from "../state/thread-values.ts";
+import { threadValues } from "../shipping/state/thread-values.ts";
 import {
   addonWord,
   callsWord,

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { readFileSync } from "node:fs";
-import { manifestIn, textOf } from "../project/project-paths.ts";
+import { manifestIn, textOf } from "../shipping/project/project-paths.ts";
 import { RuntimeError } from "../runtime-error.ts";
 import type { Platform } from "./hosted-code.ts";
 

@@ -1,8 +1,8 @@
-import type { ModuleReference } from "../closure/graph.ts";
+import type { ModuleReference } from "../shipping/closure/graph.ts";
 import type { TaskNote } from "../core/task.ts";
 import type { AnnouncedStage } from "../executor/announcement.ts";
-import type { DriverWarning } from "../state/expected-state.ts";
-import type { Variables } from "../state/state-options.ts";
+import type { DriverWarning } from "../shipping/state/expected-state.ts";
+import type { Variables } from "../shipping/state/state-options.ts";
 
 /** The file in a program's archive that has its {@link ProgramManifest}. */
 export const manifestName = ".tutti-program.json";

@@ -2,18 +2,18 @@ import { pathToFileURL } from "node:url";
 import { readFileSync } from "node:fs";
 import { reviveBroadcast, type Broadcast, type BroadcastShipment } from "../broadcast/broadcast.ts";
 import { sharePayload } from "../broadcast/payload.ts";
-import { importModules } from "../closure/import-modules.ts";
-import { relocateModule, relocateUrl, type Relocation } from "../closure/relocation.ts";
+import { importModules } from "../shipping/closure/import-modules.ts";
+import { relocateModule, relocateUrl, type Relocation } from "../shipping/closure/relocation.ts";
 import type { TaskContext, TaskMemory } from "../core/task.ts";
 import { openAttemptBlocks, type AttemptBlocks } from "../executor/attempt-blocks.ts";
 import { taskFailed } from "../executor/job-errors.ts";
 import { portError } from "../executor/portable-error.ts";
 import { loadStage, runTask, type LoadedStage } from "../executor/run-task.ts";
 import type { PortableError } from "../executor/thread-messages.ts";
-import type { DriverWarning } from "../state/expected-state.ts";
-import { runLazyChecks } from "../state/lazy-checks.ts";
-import { setVariables } from "../state/state-options.ts";
-import { threadValues } from "../state/thread-values.ts";
+import type { DriverWarning } from "../shipping/state/expected-state.ts";
+import { runLazyChecks } from "../shipping/state/lazy-checks.ts";
+import { setVariables } from "../shipping/state/state-options.ts";
+import { threadValues } from "../shipping/state/thread-values.ts";
 import { manifestName, type HostedReport, type HostedStage, type ProgramManifest } from "./hosted-code.ts";
 
 /** @internal */

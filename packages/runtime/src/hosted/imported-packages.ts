@@ -1,8 +1,13 @@
 import { pathToFileURL } from "node:url";
 import { isBuiltin } from "node:module";
-import { createImportGraph, packageAround, specifiersIn } from "../project/import-graph.ts";
-import { ownModuleFlags } from "../project/module-flags.ts";
-import { createPackageLayout, dependenciesOf, loadedPackages, type PackageLayout } from "../project/needed-packages.ts";
+import { createImportGraph, packageAround, specifiersIn } from "../shipping/project/import-graph.ts";
+import { ownModuleFlags } from "../shipping/project/module-flags.ts";
+import {
+  createPackageLayout,
+  dependenciesOf,
+  loadedPackages,
+  type PackageLayout,
+} from "../shipping/project/needed-packages.ts";
 import {
   fileOf,
   isOwnFile,
@@ -11,9 +16,9 @@ import {
   pathBelow,
   projectFileOf,
   realPathOf,
-} from "../project/project-paths.ts";
-import { needsOf, type Imports } from "../project/project-snapshot.ts";
-import type { Selection } from "../project/select-files.ts";
+} from "../shipping/project/project-paths.ts";
+import { needsOf, type Imports } from "../shipping/project/project-snapshot.ts";
+import type { Selection } from "../shipping/project/select-files.ts";
 import { RuntimeError } from "../runtime-error.ts";
 import type { HostedOptions } from "./hosted-driver.ts";
 

@@ -6,7 +6,7 @@ import { processClock, type Clock } from "../../clock.ts";
 import type { JobEvents } from "../../core/job-events.ts";
 import type { StreamReport } from "../../core/stream-report.ts";
 import { RuntimeError } from "../../runtime-error.ts";
-import { reportWarning } from "../../state/sealed-digest.ts";
+import { reportWarning } from "../../shipping/state/sealed-digest.ts";
 import { createAnnouncer } from "../wire/announcer.ts";
 import { openChannel, type Channel } from "../wire/channel.ts";
 import type { FromDriver, ToDriver } from "../wire/driver-messages.ts";

@@ -1,5 +1,5 @@
 import type { ClusterAddress } from "../wire/cluster-link.ts";
-import type { ProjectOptions } from "../../project/project-options.ts";
+import type { ProjectOptions } from "../../shipping/project/project-options.ts";
 
 /** The data with which workers register. */
 export interface LaunchRequest {

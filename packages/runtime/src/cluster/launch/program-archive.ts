@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { packForWorkers } from "../../project/pack-project.ts";
-import type { ProjectOptions } from "../../project/project-options.ts";
+import { packForWorkers } from "../../shipping/project/pack-project.ts";
+import type { ProjectOptions } from "../../shipping/project/project-options.ts";
 
 /** The archive from which workers start. It is packed once, so that replacements have the same packages. */
 export interface ProgramArchive {

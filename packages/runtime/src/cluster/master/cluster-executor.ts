@@ -32,8 +32,8 @@ import { WorkerPool, disposeValues } from "./worker-pool.ts";
 import { createDriverProgram, programNames, type ProgramOptions } from "../wire/driver-program.ts";
 import { WorkerSupervisor } from "../launch/supervise-workers.ts";
 import { encodeTls } from "../wire/shared-tls.ts";
-import { reportWarning } from "../../state/sealed-digest.ts";
-import { disposeMsMax } from "../../state/thread-values.ts";
+import { reportWarning } from "../../shipping/state/sealed-digest.ts";
+import { disposeMsMax } from "../../shipping/state/thread-values.ts";
 
 const optionNames: OptionNames<ClusterExecutorOptions> = {
   listen: true,

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { deserialize, serialize } from "node:v8";
 import { sharePayload, unsharePayload } from "../../broadcast/payload.ts";
 import type { BroadcastShipment } from "../../broadcast/broadcast.ts";
-import type { Bundle } from "../../project/bundle.ts";
+import type { Bundle } from "../../shipping/project/bundle.ts";
 import type { JobGraph } from "../../core/job.ts";
 import { RuntimeError } from "../../runtime-error.ts";
 import type { CapturedJob } from "../wire/captured-job.ts";

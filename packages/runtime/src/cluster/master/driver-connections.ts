@@ -1,11 +1,11 @@
 import type { EventEmitter } from "eventemitter3";
-import type { Bundle } from "../../project/bundle.ts";
+import type { Bundle } from "../../shipping/project/bundle.ts";
 import type { JobEvents } from "../../core/job-events.ts";
 import type { StreamReport } from "../../core/stream-report.ts";
 import type { AttemptOutput } from "../../executor/lane.ts";
 import { portError } from "../../executor/portable-error.ts";
 import { RuntimeError } from "../../runtime-error.ts";
-import type { DriverWarning } from "../../state/expected-state.ts";
+import type { DriverWarning } from "../../shipping/state/expected-state.ts";
 import type { CapturedJob } from "../wire/captured-job.ts";
 import type { Channel } from "../wire/channel.ts";
 import type { DetachAnswer, DriverEvent, FromDriver, JobEnd, SentJob } from "../wire/driver-messages.ts";

@@ -1,6 +1,6 @@
 import type { CapturedBroadcast } from "../../broadcast/broadcast.ts";
 import { unsharePayload } from "../../broadcast/payload.ts";
-import type { Bundle } from "../../project/bundle.ts";
+import type { Bundle } from "../../shipping/project/bundle.ts";
 import type { Announcement, ToWorker } from "./messages.ts";
 
 /** Sends a peer the code and data that its tasks need, each part once. */

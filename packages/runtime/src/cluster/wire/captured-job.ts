@@ -1,7 +1,7 @@
 import { instancesIn, restoreClasses, type ValueInstances } from "../../codec/value-classes.ts";
 import type { CapturedBroadcast } from "../../broadcast/broadcast.ts";
-import { captureWithState } from "../../closure/capture.ts";
-import type { Bundle } from "../../project/bundle.ts";
+import { captureWithState } from "../../shipping/closure/capture.ts";
+import type { Bundle } from "../../shipping/project/bundle.ts";
 import type { DriverProgram } from "./driver-program.ts";
 import type { JobGraph, StageInput } from "../../core/job.ts";
 

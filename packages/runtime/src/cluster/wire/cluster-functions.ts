@@ -1,6 +1,6 @@
 import type { Call, CallLane } from "../../calls/call-lane.ts";
 import { createFunctionTable, type SentFunction } from "../../calls/function-table.ts";
-import type { ProjectBundle } from "../../project/bundle.ts";
+import type { ProjectBundle } from "../../shipping/project/bundle.ts";
 import { sentCall, type SentCall } from "../../executor/thread-messages.ts";
 import type { Announcer } from "./announcer.ts";
 import { countFitting } from "./batch-limits.ts";

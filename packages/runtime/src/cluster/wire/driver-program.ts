@@ -1,9 +1,9 @@
 import type { OptionNames } from "@tutti/stdx";
 import type { Logger } from "../../logger.ts";
-import { checkProject, type ProjectOptions } from "../../project/project-options.ts";
-import { createProjectSnapshot, type ProjectSnapshot } from "../../project/project-snapshot.ts";
-import { stateNames, threadStateOf, type StateOptions } from "../../state/state-options.ts";
-import { createStateWatch, type StateWatch } from "../../state/state-watch.ts";
+import { checkProject, type ProjectOptions } from "../../shipping/project/project-options.ts";
+import { createProjectSnapshot, type ProjectSnapshot } from "../../shipping/project/project-snapshot.ts";
+import { stateNames, threadStateOf, type StateOptions } from "../../shipping/state/state-options.ts";
+import { createStateWatch, type StateWatch } from "../../shipping/state/state-watch.ts";
 
 /** The files and the state that a driver gives to workers. */
 export interface ProgramOptions extends StateOptions {

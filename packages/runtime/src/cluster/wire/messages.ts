@@ -2,7 +2,7 @@ import { deserialize, serialize } from "node:v8";
 import type { BroadcastShipment } from "../../broadcast/broadcast.ts";
 import type { BatchPlace } from "../../calls/batch-leases.ts";
 import type { CallNote } from "../../calls/call-notes.ts";
-import type { Bundle } from "../../project/bundle.ts";
+import type { Bundle } from "../../shipping/project/bundle.ts";
 import type { TaskMeasures } from "../../core/job-events.ts";
 import type { TaskNote } from "../../core/task.ts";
 import type { AnnouncedFunction, AnnouncedStage } from "../../executor/announcement.ts";
@@ -10,7 +10,7 @@ import type { BlockCodec } from "../../executor/stored-block.ts";
 import type { PortableError, SentAnswer, SentBatch } from "../../executor/thread-messages.ts";
 import { RuntimeError } from "../../runtime-error.ts";
 import type { FromDriver, ToDriver } from "./driver-messages.ts";
-import type { DriverWarning } from "../../state/expected-state.ts";
+import type { DriverWarning } from "../../shipping/state/expected-state.ts";
 
 /** A part of a block file of a worker. */
 export interface FileRange {

@@ -25,7 +25,7 @@ import {
 import { watchMemory, type MemoryWatch } from "./memory-watch.ts";
 import { createTaskTurns, type TaskTurn, type TaskTurns } from "./task-turns.ts";
 import { newSharedWord } from "../../executor/thread-words.ts";
-import { plainProfile } from "../../executor/thread-profile.ts";
+import { plainProfile } from "../../shipping/state/thread-profile.ts";
 import { createAnswerSender, type AnswerSender } from "./answer-sender.ts";
 import { createWorkerCode, type WorkerCode } from "./worker-code.ts";
 

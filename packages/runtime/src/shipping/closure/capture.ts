@@ -1,0 +1,148 @@
+import { dirname } from "node:path";
+import type { CapturedBroadcast } from "../../broadcast/broadcast.ts";
+import { RuntimeError } from "../../runtime-error.ts";
+import type { AnyFunction } from "../../core/job.ts";
+import { FunctionReader } from "./function-reader.ts";
+import type { ClosureGraph, GraphNode, ModuleReference } from "./graph.ts";
+import { threadInspector } from "./inspector-session.ts";
+import { GraphWriter } from "./walk.ts";
+import { encodeGraph } from "./wire.ts";
+import { findExport } from "./find-export.ts";
+import type { ImportedValue } from "./module-imports.ts";
+import { fileOf, isWithin, packageFolderOf } from "../project/project-paths.ts";
+import { isPerThread } from "../state/per-thread.ts";
+import type { LiveGraph } from "../state/reach.ts";
+import type { StateWatch, UsedState } from "../state/state-watch.ts";
+import { readPathsOf } from "./read-paths.ts";
+
+/** Captured functions, ready to send. */
+export interface CapturedClosures {
+  /** Input of `reviveClosures`, in this or another thread, process or machine. */
+  readonly bytes: Uint8Array;
+  /** The modules that must be importable where the functions are revived. */
+  readonly modules: readonly ModuleReference[];
+  /** Broadcasts that the functions use. Send them before the functions. */
+  readonly broadcasts: readonly CapturedBroadcast[];
+  /** True if the functions close over nothing but imports and globals, so that another capture would be equal. */
+  readonly isConstant: boolean;
+}
+
+// The first capture opens the inspector, so programs without closures never have it.
+let threadReader: FunctionReader | undefined;
+
+/**
+ * Captures functions with all that they close over: variables, the objects and functions that these refer to, classes
+ * and imports. Values are a snapshot of this moment. Functions of one call keep sharing the objects that they share.
+ *
+ * Two functions that share a `let` have separate copies after they travelled. `process` and other globals are those of
+ * the worker. The worker imports modules again, and defines classes again, static blocks included, before their static
+ * members get the captured values.
+ *
+ * Synchronous. It takes about 100 µs for each function, and some milliseconds for the first function of a file. Throws
+ * a RuntimeError with the code `cannot-travel` if something cannot be sent. Its `refusal` says why and where.
+ *
+ * ```ts
+ * import { captureClosures, reviveClosures } from "@tutti/runtime";
+ *
+ * const factor = 3;
+ * const { bytes } = captureClosures([(x: number) => x * factor]);
+ * const [triple] = await reviveClosures(bytes); // here, on another thread, or on another machine
+ * console.log((triple as (x: number) => number)(2)); // => 6
+ * ```
+ */
+export function captureClosures(functions: readonly AnyFunction[]): CapturedClosures {
+  return encoded(graphOf(functions));
+}
+
+/** Captured functions, with the facts that executors need. */
+export interface SentClosures extends CapturedClosures {
+  /** URLs of the files whose `import()`, `require` or folder the functions use. */
+  readonly loaderUrls: readonly string[];
+  readonly state: UsedState;
+}
+
+/** Like {@link captureClosures}. The thread that revives the functions also compares the state that they use with the driver's. */
+export function captureWithState(functions: readonly AnyFunction[], watch: StateWatch): SentClosures {
+  const written = graphOf(functions);
+  const state = watch.read(written);
+  const graph = state.expected === undefined ? written.graph : { ...written.graph, expected: state.expected };
+  const loaderUrls = graph.nodes.flatMap((node) =>
+    node.kind === "loader" ? node.importer : (urlIfHoldsPath(node) ?? []),
+  );
+  return { ...encoded({ ...written, graph }), loaderUrls, state };
+}
+
+/** Returns the URL of a copied function that reads files of its package. */
+function urlIfHoldsPath(node: GraphNode): string | undefined {
+  if (node.kind !== "function" || node.place === undefined) return undefined;
+  const paths = [...readPathsOf(node).values()];
+  const file = paths.length === 0 ? undefined : fileOf(node.place.url);
+  const folder = file && packageFolderOf(dirname(file));
+  return folder !== undefined && paths.some((one) => isWithin(folder, one)) ? node.place.url : undefined;
+}
+
+function encoded({ graph, broadcasts }: Written): CapturedClosures {
+  return { bytes: encodeGraph(graph), modules: graph.modules, broadcasts, isConstant: isConstant(graph) };
+}
+
+/** Throws if `captureClosures` would throw. For executors in this process, which run the functions as they are. */
+export function checkClosures(functions: readonly AnyFunction[]): void {
+  graphOf(functions);
+}
+
+interface Written extends LiveGraph {
+  readonly broadcasts: readonly CapturedBroadcast[];
+}
+
+/** Copies what can be copied. If a value cannot, the outermost export that holds it is imported instead. */
+function graphOf(functions: readonly AnyFunction[]): Written {
+  for (const fn of functions) {
+    if (typeof fn !== "function") throw new RuntimeError("invalid-argument", `Expected a function, got ${typeof fn}`);
+  }
+  const reader = (threadReader ??= new FunctionReader(threadInspector()));
+  const imports = new Map<unknown, ImportedValue>();
+  const importOneOf = (values: readonly unknown[]): boolean => {
+    const found = findExport(values, reader);
+    if (found === undefined || imports.has(found[0])) return false;
+    imports.set(...found);
+    return true;
+  };
+  for (;;) {
+    const writer = new GraphWriter(reader, imports);
+    try {
+      const graph = writer.write(functions);
+      const { values } = writer;
+      // A copy of a module's `perThread` would create a second value beside that of the imported module.
+      const isReplaced = graph.nodes.some(
+        ({ kind }, id) => kind === "function" && isPerThread(values[id]) && importOneOf(writer.valuesDownTo(id)),
+      );
+      if (!isReplaced) return { graph, values, reader, broadcasts: [...writer.broadcasts.values()] };
+    } catch (thrown) {
+      if (!(thrown instanceof RuntimeError) || thrown.refusal === undefined || !importOneOf(writer.valuesDownTo()))
+        throw thrown;
+    }
+  }
+}
+
+function isConstant({ nodes }: ClosureGraph): boolean {
+  return nodes.every((node) => {
+    switch (node.kind) {
+      case "function":
+        return (
+          node.properties.length === 0 &&
+          node.captures.every(([, slot]) => Array.isArray(slot) && isShared(nodes[slot[0]]))
+        );
+      case "import":
+      case "loader":
+      case "intrinsic":
+        return true;
+      default:
+        return false;
+    }
+  });
+}
+
+/** True if every copy of the function finds the value by itself. */
+function isShared(node: GraphNode | undefined): boolean {
+  return node?.kind === "import" || node?.kind === "loader" || node?.kind === "intrinsic";
+}

@@ -1,0 +1,303 @@
+import { fileURLToPath } from "node:url";
+import { types } from "node:util";
+import type { AnyFunction } from "../../core/job.ts";
+import { isOwnFile } from "../project/project-paths.ts";
+import { bindingsOf, type Bindings } from "./bindings.ts";
+import { analyzeFunction, type FunctionAnalysis } from "./free-variables.ts";
+import { importLoaderName, type SourcePlace } from "./graph.ts";
+import { variableIn, type FunctionInspector, type FunctionInternals, type LiveScope } from "./inspector-session.ts";
+import { isStandardGlobal } from "./intrinsics.ts";
+import { importedValueOf, readScript, type ImportedValue, type ScriptFacts } from "./module-imports.ts";
+import { refuse } from "./refusal.ts";
+import { placeOf } from "./source-place.ts";
+
+/** The value of a free variable. */
+export type Captured =
+  | { readonly kind: "value"; readonly value: unknown }
+  | { readonly kind: "import"; readonly value: unknown; readonly imported: ImportedValue }
+  | { readonly kind: "loader"; readonly load: "import" | "require"; readonly importer: string };
+
+/** The parts of a function. */
+export type FunctionReading =
+  | { readonly kind: "native" }
+  | { readonly kind: "bound"; readonly bound: NonNullable<FunctionInternals["bound"]> }
+  | {
+      readonly kind: "source";
+      readonly analysis: FunctionAnalysis;
+      readonly isStrict: boolean;
+      readonly place?: SourcePlace | undefined;
+      readonly captures: readonly (readonly [name: string, captured: Captured])[];
+      /**
+       * Functions and namespaces that the file imports, even if this function does not use them, so that none is sent
+       * as a copy.
+       */
+      readonly fileImports: ReadonlyMap<unknown, ImportedValue>;
+    };
+
+/** The file of a function, and the variables that it sees. */
+export interface FunctionOrigin {
+  readonly script: ScriptFacts;
+  readonly scopes: readonly LiveScope[];
+}
+
+/** From this length on, the inspector is faster than listing all keys. */
+const manyElements = 1000;
+
+const scriptsMax = 10_000;
+
+interface Script extends ScriptFacts {
+  readonly source: string;
+  /** Places of the functions that were read, by V8's location. */
+  readonly places: Map<string, SourcePlace | undefined>;
+}
+
+const noFacts: Script = { ...readScript("", "", true), source: "", places: new Map() };
+const noImports: ReadonlyMap<unknown, ImportedValue> = new Map();
+
+/** Reads functions, and caches facts about their files. */
+export class FunctionReader {
+  readonly #inspector: FunctionInspector | undefined;
+  readonly #scripts = new Map<string, Script>();
+  readonly #imports = new Map<string, ReadonlyMap<unknown, ImportedValue>>();
+  readonly #builtins = new WeakMap<AnyFunction, boolean>();
+
+  constructor(inspector: FunctionInspector | undefined) {
+    this.#inspector = inspector;
+  }
+
+  read(fn: AnyFunction, path: () => string): FunctionReading {
+    const text = sourceTextOf(fn);
+    const bindings = bindingsOf(fn);
+    const isReadAsText = bindings !== undefined || this.#inspector === undefined;
+    if (isReadAsText && !isNativeText(text)) return readText(text, bindings, path);
+    if (this.#inspector === undefined) {
+      throw refuse(
+        "E_ENGINE",
+        path(),
+        "this JavaScript engine has no synchronous inspector, which is required for a native function",
+      );
+    }
+    const internals = this.#inspector.internalsOf(fn);
+    if (internals.bound !== undefined) return { kind: "bound", bound: internals.bound };
+    if (isNativeText(text) || internals.scriptId === undefined) return { kind: "native" };
+    if (isNodeUrl(this.#inspector.urlOf(internals.scriptId))) return { kind: "native" };
+    const isModule = internals.scopes.some((scope) => scope.description === "Module");
+    const script = this.#scriptOf(internals.scriptId, isModule);
+    const analysis = analyzed(text, path);
+    const captures = capturesOf(analysis, { scopes: internals.scopes, script, path });
+    const fileImports = this.#importsOf(internals.scriptId, script, internals.scopes);
+    const { location } = internals;
+    const key = `${location.line}:${location.column}`;
+    if (!script.places.has(key)) script.places.set(key, placeOf(text, script, location));
+    return {
+      kind: "source",
+      analysis,
+      isStrict: script.isStrict,
+      place: script.places.get(key),
+      captures,
+      fileImports,
+    };
+  }
+
+  /** Returns the origin of a function. undefined: it has no source, or `isWanted` rejects the URL of its file. */
+  originOf(fn: AnyFunction, isWanted: (url: string) => boolean = () => true): FunctionOrigin | undefined {
+    const { scriptId, scopes = [] } = this.#inspector?.internalsOf(fn) ?? {};
+    if (scriptId === undefined) return undefined;
+    const url = this.#inspector?.urlOf(scriptId);
+    if (isNodeUrl(url) || !isWanted(url ?? "")) return undefined;
+    const isModule = scopes.some((scope) => scope.description === "Module");
+    return { script: this.#scriptOf(scriptId, isModule), scopes };
+  }
+
+  /** Returns the own keys of a typed array that are not elements. */
+  keysBesideElements(value: NodeJS.TypedArray): readonly (string | symbol)[] {
+    if (this.#inspector === undefined || value.length < manyElements) return Reflect.ownKeys(value).slice(value.length);
+    return [...this.#inspector.namesBesideElements(value), ...Object.getOwnPropertySymbols(value)];
+  }
+
+  /** True for functions and classes of the engine and of Node.js. */
+  isBuiltin(fn: AnyFunction): boolean {
+    const known = this.#builtins.get(fn);
+    if (known !== undefined) return known;
+    const isBuiltin = isNativeText(sourceTextOf(fn)) || this.#isFromNode(fn);
+    this.#builtins.set(fn, isBuiltin);
+    return isBuiltin;
+  }
+
+  #isFromNode(fn: AnyFunction): boolean {
+    if (this.#inspector === undefined) return false;
+    const { scriptId } = this.#inspector.internalsOf(fn);
+    return scriptId === undefined || isNodeUrl(this.#inspector.urlOf(scriptId));
+  }
+
+  #scriptOf(scriptId: string, isModule: boolean): Script {
+    const known = this.#scripts.get(scriptId);
+    if (known !== undefined || this.#inspector === undefined) return known ?? noFacts;
+    if (this.#scripts.size >= scriptsMax) this.#forget();
+    const url = this.#inspector.urlOf(scriptId) ?? "";
+    // A chunk of our own build takes half a second to parse. It has a list of exports, so its imports are sent as copies anyway.
+    const isOwnChunk = /^file:.*\/dist\/chunk-\w+\.js$/.test(url) && isOwnFile(fileURLToPath(url));
+    const source = isOwnChunk ? "" : this.#inspector.sourceOf(scriptId);
+    const facts: Script = { ...readScript(url, source, isModule || isOwnChunk), source, places: new Map() };
+    this.#scripts.set(scriptId, facts);
+    return facts;
+  }
+
+  #importsOf(scriptId: string, script: ScriptFacts, scopes: readonly LiveScope[]): ReadonlyMap<unknown, ImportedValue> {
+    if (script.bindings.size === 0) return noImports;
+    const known = this.#imports.get(scriptId);
+    if (known !== undefined) return known;
+    const imports = importedFunctions(script, scopes);
+    this.#imports.set(scriptId, imports);
+    return imports;
+  }
+
+  #forget(): void {
+    this.#scripts.clear();
+    this.#imports.clear();
+  }
+}
+
+function sourceTextOf(fn: AnyFunction): string {
+  return Function.prototype.toString.call(fn);
+}
+
+/** Only scripts of Node.js itself are unknown to the debugger. */
+function isNodeUrl(url: string | undefined): boolean {
+  return url === undefined || url.startsWith("node:");
+}
+
+function isNativeText(text: string): boolean {
+  return /\{\s*\[native code\]\s*\}\s*$/.test(text);
+}
+
+function analyzed(text: string, path: () => string): FunctionAnalysis {
+  const analysis = analyzeFunction(text);
+  if (analysis === undefined) throw refuse("E_UNPARSABLE", path(), "the source of the function cannot be read");
+  if (analysis.obstacle !== undefined)
+    throw refuse(analysis.obstacle.reason, path(), sentence(analysis.obstacle.finding));
+  return analysis;
+}
+
+function sentence(finding: string): string {
+  return `The function cannot be serialized: ${finding}`;
+}
+
+/** Reads a function without an inspector. Its variables must be in the bindings. undefined: there are none. */
+function readText(text: string, bindings: Bindings | undefined, path: () => string): FunctionReading {
+  const analysis = analyzed(text, path);
+  const captures: [string, Captured][] = [];
+  for (const [name, isUsed] of analysis.freeNames) {
+    if (bindings !== undefined && Object.hasOwn(bindings, name)) {
+      captures.push([name, { kind: "value", value: bindings[name] }]);
+    } else if (isUsed && !isStandardGlobal(name)) {
+      if (bindings === undefined)
+        throw refuse(
+          "E_ENGINE",
+          path(),
+          `this JavaScript engine has no synchronous inspector to read the variable "${name}"`,
+        );
+      throw refuse("E_UNRESOLVED", path(), `"${name}" is used by the function and missing from its bindings`);
+    }
+  }
+  if (analysis.usesImport) captures.push([importLoaderName, { kind: "loader", load: "import", importer: "" }]);
+  return { kind: "source", analysis, isStrict: true, captures, fileImports: noImports };
+}
+
+interface Around {
+  readonly scopes: readonly LiveScope[];
+  readonly script: ScriptFacts;
+  readonly path: () => string;
+}
+
+function capturesOf(analysis: FunctionAnalysis, around: Around): [string, Captured][] {
+  const captures: [string, Captured][] = [];
+  for (const [name, isUsed] of analysis.freeNames) {
+    const captured = captureName(name, around);
+    if (captured !== undefined) captures.push([name, captured]);
+    else if (isUsed && !isStandardGlobal(name)) {
+      throw refuse(
+        "E_UNRESOLVED",
+        around.path(),
+        `The variable "${name}" is not in scope of the function, or was only used to define it`,
+      );
+    }
+  }
+  if (analysis.usesImport) {
+    captures.push([importLoaderName, { kind: "loader", load: "import", importer: around.script.url }]);
+  }
+  return captures;
+}
+
+/** Names under which Vite's module runner and Node.js pass a file its loader. */
+const loaderNames: ReadonlyMap<string, "import" | "require"> = new Map([
+  ["require", "require"],
+  ["__vite_ssr_dynamic_import__", "import"],
+  ["__vi_ssr_dynamic_import__", "import"],
+]);
+
+function captureName(name: string, around: Around): Captured | undefined {
+  const { scopes, script } = around;
+  const scope = scopes.find((one) => hasName(one, name));
+  const isGlobal = scope === undefined || scope.description === "Global";
+  if (isGlobal && isStandardGlobal(name)) return undefined;
+  const binding = script.bindings.get(name);
+  if (scope === undefined) {
+    const imported = binding?.form === "import" ? importedValueOf(binding, script.url, undefined) : undefined;
+    return imported === undefined ? undefined : { kind: "import", value: undefined, imported };
+  }
+  const value = readVariable(scope, name, around);
+  const load = isLoader(name, value) ? loaderNames.get(name) : undefined;
+  if (load !== undefined) return { kind: "loader", load, importer: script.url };
+  const isTopLevel = binding?.form !== "import" || scope.description === "Module";
+  if (binding === undefined || !isTopLevel) return { kind: "value", value };
+  const imported = importedValueOf(binding, script.url, value);
+  return imported === undefined ? { kind: "value", value } : { kind: "import", value, imported };
+}
+
+/** True for a real loader, because a program may have its own function named `require`. */
+function isLoader(name: string, value: unknown): boolean {
+  return (
+    typeof value === "function" &&
+    (name !== "require" || (Object.hasOwn(value, "cache") && Object.hasOwn(value, "resolve")))
+  );
+}
+
+function hasName(scope: LiveScope, name: string): boolean {
+  // Scopes that V8 creates inherit from Object.prototype. Only inherited names of the global object are real.
+  return scope.description === "Global" ? name in scope.object : Object.hasOwn(scope.object, name);
+}
+
+/**
+ * Reads a variable. In its temporal dead zone that throws, which cannot be asked before, so the function is refused.
+ */
+function readVariable(scope: LiveScope, name: string, around: Around): unknown {
+  try {
+    return scope.object[name];
+  } catch (cause) {
+    const refusal = refuse("E_UNRESOLVED", around.path(), `The variable "${name}" is not initialized yet`);
+    refusal.cause = cause;
+    throw refusal;
+  }
+}
+
+function importedFunctions(script: ScriptFacts, scopes: readonly LiveScope[]): Map<unknown, ImportedValue> {
+  const found = new Map<unknown, ImportedValue>();
+  for (const [name, binding] of script.bindings) {
+    // A variable of an inner function may have the name of an import.
+    const scope = scopes.find((one) => {
+      return Object.hasOwn(one.object, name) && (binding.form !== "import" || one.description === "Module");
+    });
+    const value = scope === undefined ? undefined : variableIn([scope], name);
+    const imported = value === undefined ? undefined : importedValueOf(binding, script.url, value);
+    if (imported === undefined) continue;
+    if (typeof value === "function") found.set(value, imported);
+    if (imported.name !== undefined || typeof value !== "object" || value === null) continue;
+    if (types.isModuleNamespaceObject(value)) found.set(value, imported);
+    for (const key of Object.keys(value)) {
+      const member = variableIn([{ description: "Module", object: value as Readonly<Record<string, unknown>> }], key);
+      if (typeof member === "function" && !found.has(member)) found.set(member, { module: imported.module, name: key });
+    }
+  }
+  return found;
+}

@@ -1,0 +1,44 @@
+import { RuntimeError, type RefusalReason } from "../../runtime-error.ts";
+
+/** Advice for each reason. All messages end with it. */
+const advice: { readonly [R in RefusalReason]: string } = {
+  E_THIS: "Copy what you need from `this` into a `const` outside the function.",
+  E_WRITE: "Each worker would modify its own copy; return the value, or use an accumulator.",
+  E_PRIVATE:
+    "Give its class a method [Symbol.for('tutti.serialize')]() and a static [Symbol.for('tutti.deserialize')](data).",
+  E_SUPER: "Capture the whole class, or call the base function directly.",
+  E_ARGUMENTS: "Use rest parameters.",
+  E_EVAL: "Avoid dynamic code, because its captured variables cannot be determined.",
+  E_IMPORT_META: "Capture the value you need from it in a `const` outside the function.",
+  E_DYNIMPORT:
+    "Use a literal specifier of a package, a `node:` module or an absolute URL. Or export the function from another module.",
+  E_NATIVE: "Create it inside the function.",
+  E_PROXY: "Pass the proxy's target.",
+  E_SYMBOL: "Use Symbol.for, which yields the same symbol everywhere.",
+  E_UNSERIALIZABLE: "Await it, or copy what it holds into an array or object first.",
+  E_SHARED: "Use a broadcast variable.",
+  E_LARGE: "Use a broadcast variable: it is sent to each thread or worker once, not with every job.",
+  E_NAMESPACE: "Import the module statically, in the file of the function.",
+  E_PROTO: "Use a class.",
+  E_UNRESOLVED: "Initialize the variable before passing the function.",
+  E_UNPARSABLE: "Pass the values explicitly with withBindings(fn, { ... }), to a function whose source is available.",
+  E_ENGINE:
+    "Name the variables of the function: withBindings(fn, { ... }) of @tutti/runtime. Or run it in this thread: threads: 0.",
+};
+
+/** Reasons that concern a value, such as a schema or a client, which each thread could create for itself. */
+const ofValues: ReadonlySet<RefusalReason> = new Set([
+  "E_PRIVATE",
+  "E_NATIVE",
+  "E_PROXY",
+  "E_SYMBOL",
+  "E_UNSERIALIZABLE",
+  "E_PROTO",
+]);
+const forValues = " Or import the value from a module other than the main one, or create it with perThread().";
+
+/** Returns the error for something that cannot be serialized. `finding` is a sentence without its full stop. */
+export function refuse(reason: RefusalReason, path: string, finding: string): RuntimeError {
+  const message = `${finding} (${reason}, at ${path}). ${advice[reason]}${ofValues.has(reason) ? forValues : ""}`;
+  return new RuntimeError("cannot-travel", message, { refusal: { reason, path } });
+}

@@ -1,0 +1,46 @@
+import { statSync } from "node:fs";
+import { checkOptions, showValue, type OptionNames } from "@tutti/stdx";
+import { RuntimeError } from "../../runtime-error.ts";
+import { fileOf, isHomeOrAbove, realPathOf } from "./project-paths.ts";
+
+/** Chooses the files that workers get. Ray: `working_dir` and `excludes`. */
+export interface ProjectOptions {
+  /** The folder that is sent. It must not be the home directory or above. Default: the workspace, or else the nearest `package.json`. */
+  readonly root?: string | URL | undefined;
+  /**
+   * Files to send although they are ignored by Git, large or secret, as patterns of `.gitignore` from the root. A secret needs its
+   * full name: a folder or a wildcard does not cover it.
+   */
+  readonly include?: readonly string[] | undefined;
+  /** Files that are never sent, as such patterns. A function that imports one fails with `cannot-travel`. */
+  readonly exclude?: readonly string[] | undefined;
+}
+
+export interface CheckedProject {
+  readonly root: string | undefined;
+  readonly include: readonly string[];
+  readonly exclude: readonly string[];
+}
+
+const optionNames: OptionNames<ProjectOptions> = { root: true, include: true, exclude: true };
+
+export function checkProject(caller: string, options: ProjectOptions = {}): CheckedProject {
+  const reject = (rule: string, value: unknown): never => {
+    throw new RuntimeError("invalid-argument", `${caller}: ${rule}, got ${showValue(value)}`);
+  };
+  if (typeof options !== "object" || options === null) reject("project must be { root, include, exclude }", options);
+  checkOptions(`${caller}: project`, options, optionNames);
+  const patternsOf = (name: "include" | "exclude"): readonly string[] => {
+    const patterns = options[name] ?? [];
+    if (!(patterns instanceof Array) || patterns.some((one) => typeof one !== "string" || one.startsWith("../..")))
+      reject(`${name} must be an array of patterns below the root`, patterns);
+    return patterns.map((one) => one.replace(/^\.\//, "/"));
+  };
+  const patterns = { include: patternsOf("include"), exclude: patternsOf("exclude") };
+  if (options.root === undefined) return { ...patterns, root: undefined };
+  const given = String(options.root);
+  const root = realPathOf(fileOf(given) ?? given);
+  if (root === undefined || !statSync(root).isDirectory()) return reject("root must be a folder", given);
+  if (isHomeOrAbove(root)) reject("root must not be the home directory or above", given);
+  return { ...patterns, root };
+}

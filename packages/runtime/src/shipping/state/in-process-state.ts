@@ -1,0 +1,76 @@
+import { randomUUID } from "node:crypto";
+import { warnLate } from "@tutti/stdx";
+import { importModules } from "../closure/import-modules.ts";
+import type { Logger } from "../../logger.ts";
+import { setVariables, type ThreadState, type Variables } from "./state-options.ts";
+import { threadValues } from "./thread-values.ts";
+
+/** Applies `setup`, `env` and `perThread` for an executor whose thread is that of the driver. */
+export interface InProcessState {
+  run<T>(key: object, work: () => Promise<T>): Promise<T>;
+  /** Stops applying `env` for canceled work, which may never end. */
+  release(key: object): void;
+  close(): Promise<void>;
+}
+
+/** The variables of the executors that are running functions, and the driver's values that they hide. */
+const applied = new Set<Variables>();
+const hidden = new Map<string, string | undefined>();
+
+export function createInProcessState({ setup, env }: ThreadState, logger: Logger | undefined): InProcessState {
+  const user = { id: randomUUID() };
+  const hasEnv = Object.keys(env).length > 0;
+  const running = new Set<object>();
+  let ready: Promise<unknown> | undefined;
+  const asOwner = <T>(work: () => T): T => (hasEnv ? threadValues.owners.run(user, work) : work());
+  const release = (key: object): void => {
+    if (!running.delete(key) || running.size > 0) return;
+    threadValues.activeUsers.delete(user);
+    restore(env);
+  };
+  return {
+    release,
+    async run(key, work) {
+      if (running.add(key).size === 1) {
+        if (hasEnv) apply(env, logger);
+        else threadValues.activeUsers.add(user);
+      }
+      try {
+        if (setup.length > 0) await (ready ??= asOwner(() => importModules(setup)));
+        return await asOwner(work);
+      } finally {
+        release(key);
+      }
+    },
+    async close() {
+      for (const key of running) release(key);
+      apply(env, logger);
+      for (const warning of await asOwner(() => threadValues.dispose(user)))
+        warnLate("TUTTI_OPERATION", warning, logger);
+      restore(env);
+    },
+  };
+}
+
+function apply(env: Variables, logger: Logger | undefined): void {
+  for (const [name, value] of Object.entries(env)) {
+    if (!hidden.has(name)) hidden.set(name, process.env[name]);
+    else if (process.env[name] !== value)
+      warnLate(
+        "TUTTI_LIKELY_MISTAKE",
+        `two executors run in this thread at once with different values of env.${name}; set threads to 1 or more`,
+        logger,
+      );
+  }
+  applied.add(env);
+  setVariables(env);
+}
+
+function restore(env: Variables): void {
+  if (!applied.delete(env)) return;
+  for (const name of Object.keys(env)) {
+    const other = [...applied].findLast((one) => Object.hasOwn(one, name));
+    setVariables({ [name]: other === undefined ? hidden.get(name) : other[name] });
+    if (other === undefined) hidden.delete(name);
+  }
+}

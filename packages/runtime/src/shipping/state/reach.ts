@@ -1,0 +1,343 @@
+import { EventEmitter } from "node:events";
+import { isBuiltin } from "node:module";
+import { types } from "node:util";
+import { analyzeFunction } from "../closure/free-variables.ts";
+import type { FunctionOrigin, FunctionReader } from "../closure/function-reader.ts";
+import type { ClosureGraph, FunctionNode } from "../closure/graph.ts";
+import { variableIn } from "../closure/inspector-session.ts";
+import { mentionedBy } from "../closure/slots-of.ts";
+import type { AnyFunction } from "../../core/job.ts";
+import { moduleFileOf } from "../project/module-file-of.ts";
+import { fileOf, isInstalled, mainFile, projectFileOf } from "../project/project-paths.ts";
+import { contentsOf, definitionOf, isPlain, propertyOf, type Content } from "./digest.ts";
+import type { DigestRules, Route, Step } from "./expected-state.ts";
+import { assignmentsIn } from "./module-assignments.ts";
+import { isPerThread } from "./per-thread.ts";
+import { mutators, usesOf, variablesNamedIn, type Use } from "./variable-uses.ts";
+import { isStandardGlobal } from "../closure/intrinsics.ts";
+
+/** A closure graph with the values that it was made of. */
+export interface LiveGraph {
+  readonly graph: ClosureGraph;
+  /** By node. */
+  readonly values: readonly unknown[];
+  readonly reader: FunctionReader;
+}
+
+/** A value that a function reaches. */
+export interface Reached {
+  readonly value: unknown;
+  readonly name: string;
+  /** The module that has the value. */
+  readonly file: string;
+  /** undefined: the value is copied or belongs to a package, so it is not compared. */
+  readonly route: Route | undefined;
+  /** The objects and variables through which it is reached, each with the key of the next one. */
+  readonly holders: readonly (readonly [holder: unknown, key: string])[];
+}
+
+/** Module data that is compared. */
+export interface ReachedData extends Reached {
+  readonly rules: DigestRules;
+  readonly isLazy: boolean;
+}
+
+const changesListeners = /^(?:on|once|off|(?:add|prepend|remove)\w*Listeners?)$/;
+
+/** Reading a function takes about 100 µs. */
+const functionsMax = 500;
+
+/** Finds the state that functions use, through all functions of the project that they can call. */
+export class Reach {
+  /** Texts of the functions, and their files. */
+  readonly texts: Set<string> = new Set();
+  readonly files: Set<string> = new Set();
+  /** Specifiers of the installed packages that they use. */
+  readonly packages: Set<string> = new Set();
+  /** Names of environment variables. */
+  readonly variables: Set<string> = new Set();
+  /** Strings that they capture, which may name variables if `readsAnyVariable`. */
+  readonly strings: Set<string> = new Set();
+  readsAnyVariable = false;
+  readsArgv = false;
+  readonly #live: LiveGraph;
+  readonly #data = new Map<string, Reached>();
+  /** Receivers with which each function was visited. */
+  readonly #visited = new Map<unknown, Set<unknown>>();
+  /** Objects that the functions modify, and the keys that they assign. Such data is a cache or a counter of each thread. */
+  readonly #changed = new Set<unknown>();
+  readonly #assigned = new Map<unknown, Set<string>>();
+  readonly #sorted = new Set<unknown>();
+  /** The values that the functions replace, which may be lazy configuration. */
+  readonly #replaced = new Map<string, Reached>();
+  /** Members of classes and instances that are used as a whole, each with its name and its receiver. */
+  readonly #members: (readonly [key: string, member: Reached, receiver: Reached | undefined])[] = [];
+  readonly #memberNames = new Set<string>();
+  #visitCount = 0;
+
+  constructor(live: LiveGraph) {
+    this.#live = live;
+    const { graph, values } = live;
+    const ids = new Set(graph.roots.flatMap((slot) => (typeof slot === "object" && slot !== null ? slot : [])));
+    for (const id of ids) {
+      const node = graph.nodes[id]!;
+      if (node.kind === "import") this.#read(this.#imported(id, values[id], node.name ?? "exports"));
+      const isVisited = node.kind === "function" && this.#visitCopy(values[id] as AnyFunction, node);
+      for (const next of mentionedBy(node)) if (!isVisited || graph.nodes[next]?.kind !== "import") ids.add(next);
+    }
+    this.#readNamedMembers();
+  }
+
+  /** The way of an instance through variables is unknown, so a member counts as used if any reached function names it. */
+  #readNamedMembers(): void {
+    for (let count = 0; count < functionsMax; count += 1) {
+      const index = this.#members.findIndex(([key]) => this.#memberNames.has(key));
+      if (index === -1) return;
+      for (const [, member, receiver] of this.#members.splice(index, 1)) this.#read(member, receiver);
+    }
+  }
+
+  #addMembers(at: Reached, receiver: Reached | undefined): void {
+    if (Object(at.value) !== at.value || types.isProxy(at.value)) return;
+    const owner = propertyOf(at.value, "constructor");
+    if (
+      typeof owner !== "function" ||
+      this.#live.reader.originOf(owner as AnyFunction, (url) => projectFileOf(url) !== undefined) === undefined
+    )
+      return;
+    for (let one = at.value; one !== null && one !== Object.prototype; one = Object.getPrototypeOf(one))
+      for (const key of Object.getOwnPropertyNames(one))
+        this.#members.push([key, stepFrom(at, key, propertyOf(at.value, key)), receiver]);
+  }
+
+  /** Returns the module data that the functions read, and at most sort or fill with a default. */
+  data(): readonly ReachedData[] {
+    const isModified = ({ value }: Content): boolean =>
+      Object(value) === value && (this.#changed.has(value) || this.#assigned.has(value));
+    const lazy = [...this.#replaced.values()].filter((at) => this.#isLazyConfiguration(at));
+    const modifiesAny = this.#changed.size + this.#assigned.size + this.#sorted.size > 0;
+    return [...this.#data.values(), ...lazy].flatMap((at) => {
+      const isLazy = lazy.includes(at);
+      const isWithinModified = at.holders.some(
+        ([holder, key]) =>
+          this.#changed.has(holder) ||
+          this.#sorted.has(holder) ||
+          (!isLazy && this.#assigned.get(holder)?.has(key) === true),
+      );
+      if (isWithinModified) return [];
+      const contents = modifiesAny ? contentsOf(at.value) : [];
+      if (contents.some(isModified)) return [];
+      const isUnordered = contents.some(({ value }) => this.#sorted.has(value));
+      const volatileKeys = [...assignmentsIn(at.file).volatile].filter((key) => !isSetByMain(key));
+      return { ...at, isLazy, rules: { isVolatile: this.#isVolatile(at), volatileKeys, isUnordered } };
+    });
+  }
+
+  /** Unlike a cache, lazy configuration is assigned only while it is missing, and has a setter that the functions do not call. */
+  #isLazyConfiguration(at: Reached): boolean {
+    if (at.value == null) return false;
+    const { setters, emptied } = assignmentsIn(at.file);
+    const key = lastKeyOf(at);
+    const setter = setters.get(key);
+    if (setter === undefined || emptied.has(key) || !/^#?\w+$/.test(key)) return false;
+    const fills = new RegExp(String.raw`${key}\s*(?:\?\?|\|\||===?\s*(?:undefined|null|void))|![\w.]*${key}\s*\)`);
+    const texts = [...this.texts];
+    return texts.some((text) => fills.test(text)) && !texts.some((text) => text.includes(setter));
+  }
+
+  #isVolatile(at: Reached): boolean {
+    const [holder] = at.holders.at(-1) ?? [];
+    const key = lastKeyOf(at);
+    if (typeof holder !== "object") return assignmentsIn(at.file).volatile.has(key);
+    // The class of an instance may be in another module.
+    const isField =
+      !isPlain(holder) && [at.file, ...this.files].some((file) => assignmentsIn(file).volatile.has(`.${key}`));
+    return (isField || assignmentsIn(at.file).volatile.has(key)) && !isSetByMain(key);
+  }
+
+  #imported(id: number, value: unknown, name: string): Reached {
+    const { nodes, modules } = this.#live.graph;
+    const node = nodes[id];
+    if (node?.kind !== "import") return { value, name, file: "", route: undefined, holders: [] };
+    const module = modules[node.module]!;
+    const file = moduleFileOf(module);
+    if (file === undefined && !isBuiltin(module.specifier)) this.packages.add(module.specifier);
+    return {
+      value,
+      name,
+      file: file ?? "",
+      route: file === undefined ? undefined : [id],
+      holders: [[file, node.name ?? name]],
+    };
+  }
+
+  /** Returns false for a function of a package. */
+  #visitCopy(fn: AnyFunction, { captures, place }: FunctionNode): boolean {
+    const file = fileOf(place?.url ?? "");
+    if (file !== undefined && isInstalled(file)) return false;
+    if (file !== undefined) this.files.add(file);
+    const slots = new Map(captures);
+    this.#visitText(fn, (name) => {
+      const slot = slots.get(name);
+      if (typeof slot === "string") this.strings.add(slot);
+      if (!slots.has(name)) return undefined;
+      if (typeof slot !== "object" || slot === null)
+        return { value: slot, name, file: "", route: undefined, holders: [] };
+      const value = this.#live.values[slot[0]] ?? variableIn(this.#live.reader.originOf(fn)?.scopes ?? [], name);
+      return this.#imported(slot[0], value, name);
+    });
+    return true;
+  }
+
+  #visitImported(at: Reached, receiver: Reached | undefined): void {
+    const fn = at.value as AnyFunction;
+    const receivers = this.#visited.get(fn) ?? new Set();
+    if (receivers.has(receiver?.value) || (this.#visitCount += 1) > functionsMax) return;
+    this.#visited.set(fn, receivers.add(receiver?.value));
+    const origin = this.#live.reader.originOf(fn, (url) => isPerThread(fn) || projectFileOf(url) !== undefined);
+    if (origin === undefined) return;
+    if (isPerThread(fn))
+      return this.#follow(stepFrom(at, { variable: "perThreadSource" }, variableIn(origin.scopes, "perThreadSource")), {
+        root: "",
+        path: ["create"],
+        kind: "read",
+      });
+    const isClass = analyzeFunction(Function.prototype.toString.call(fn))?.isClass === true;
+    if (isClass) this.#addMembers(stepFrom(at, "prototype", propertyOf(fn, "prototype")), undefined);
+    this.files.add(fileOf(origin.script.url) ?? "");
+    this.#visitText(fn, (name) => (name === "this" ? receiver : this.#variable(at, origin, name)), isClass);
+  }
+
+  #variable(fn: Reached, { script, scopes }: FunctionOrigin, name: string): Reached | undefined {
+    const own = scopes.filter(({ description }) => description !== "Global");
+    if (name === "require" || !own.some((scope) => Object.hasOwn(scope.object, name))) return undefined;
+    const value = variableIn(own, name);
+    const binding = script.bindings.get(name) ?? script.copiedBindings.get(name);
+    const load = binding?.form === "import" ? "import" : "require";
+    const file = binding
+      ? moduleFileOf({ specifier: binding.specifier, importer: script.url, load })
+      : fileOf(script.url);
+    if (binding !== undefined && file === undefined && !isBuiltin(binding.specifier))
+      this.packages.add(binding.specifier);
+    // A client hides the variables that it was created from.
+    const initializer = isPlain(value) || typeof value === "function" ? "" : (script.envInitializers.get(name) ?? "");
+    for (const variable of variablesNamedIn(initializer)) this.variables.add(variable);
+    const route = file === undefined ? undefined : stepFrom(fn, { variable: name }, value).route;
+    const at: Reached = { value, name, file: file ?? "", route, holders: [[file, binding?.name ?? name]] };
+    // The program may have replaced the function, as with a handler.
+    if (typeof value === "function" && route !== undefined && script.reassignable.has(name))
+      this.#data.set(`${at.file} ${name}`, at);
+    return at;
+  }
+
+  #visitText(fn: AnyFunction, lookUp: (name: string) => Reached | undefined, skipsMethods = false): void {
+    const text = Function.prototype.toString.call(fn);
+    if (!skipsMethods) this.texts.add(text);
+    for (const [, name = ""] of text.matchAll(/\.([\w$]+)/g)) this.#memberNames.add(name);
+    const names = ["this", ...(analyzeFunction(text)?.freeNames.keys() ?? [])];
+    const roots = new Map(names.map((name) => [name, lookUp(name) ?? globalNamed(name)]));
+    for (const use of usesOf(text).uses) {
+      const root = roots.get(use.root);
+      if (root === undefined || (skipsMethods && use.isInMethod === true)) continue;
+      const { callee, index = 0 } = use.passedTo ?? {};
+      const called = callee?.path.reduce(propertyOf, roots.get(callee.root)?.value);
+      const isChanged =
+        root.route !== undefined &&
+        typeof called === "function" &&
+        usesOf(Function.prototype.toString.call(called)).changesParameter[index] === true;
+      this.#follow(root, isChanged ? { ...use, kind: "change" } : use);
+    }
+  }
+
+  #follow(root: Reached, { path, kind }: Use): void {
+    let at = root;
+    let receiver: Reached | undefined;
+    for (const key of path) {
+      if (at.value === process.env) return void (kind === "read" && this.variables.add(key));
+      if (Object(at.value) !== at.value || at.value === process.argv) break;
+      if (at.value === globalThis) {
+        const global = globalNamed(key);
+        if (global === undefined) return;
+        at = global;
+        continue;
+      }
+      if (at.route !== undefined && kind === "read") this.#noteReceiver(at, key);
+      const value = propertyOf(at.value, key);
+      if (
+        typeof value === "function" &&
+        (at.route === undefined || this.#live.reader.isBuiltin(value as AnyFunction))
+      ) {
+        if (key === "sort") this.#sorted.add(at.value);
+        else if (mutators.has(key)) this.#changed.add(at.value);
+        break;
+      }
+      // The function may be a getter, whose result has the property.
+      if (typeof at.value === "function" && value === undefined && kind === "read") break;
+      [receiver, at] = [at, stepFrom(at, key, value)];
+    }
+    const [holder, key = ""] = at.holders.at(-1) ?? [];
+    if (kind === "assign" && at.route !== undefined) this.#replaced.set(`${at.file} ${at.name}`, { ...at });
+    if (kind === "assign") this.#assigned.set(holder, (this.#assigned.get(holder) ?? new Set<string>()).add(key));
+    else if (kind === "change") this.#changed.add(at.value);
+    else this.#read(at, receiver);
+  }
+
+  /** Notes the state behind a method of an emitter or a schema, whose code is not visited. */
+  #noteReceiver(at: Reached, method: string): void {
+    if (types.isProxy(at.value)) return;
+    if (at.value instanceof EventEmitter) {
+      const listeners = stepFrom(at, "_events", propertyOf(at.value, "_events"));
+      const name = `the set of listeners on ${at.name}`;
+      if (method === "emit") this.#data.set(`${at.file} ${name}`, { ...listeners, name });
+      else if (changesListeners.test(method)) this.#changed.add(listeners.value);
+    } else if (definitionOf(at.value) !== undefined && assignmentsIn(at.file).reassigned.has(lastKeyOf(at)))
+      this.#data.set(`${at.file} ${at.name}`, at);
+  }
+
+  #read(at: Reached, receiver?: Reached): void {
+    if (at.value === process.env) this.readsAnyVariable = true;
+    else if (at.value === process.argv) this.readsArgv = true;
+    else if (at.route === undefined) return;
+    else if (typeof at.value === "function") this.#visitImported(at, receiver);
+    else if (!this.#data.has(`${at.file} ${at.name}`)) {
+      if (typeof at.value === "string") this.strings.add(at.value);
+      this.#data.set(`${at.file} ${at.name}`, at);
+      if (!isPlain(at.value)) this.#addMembers(at, at);
+      const reached = ({ holder, step = "", value }: Content): Reached =>
+        holder === undefined ? at : stepFrom(reached(holder), step, value);
+      for (const one of contentsOf(at.value, functionsMax))
+        if (typeof one.value === "function") this.#visitImported(reached(one), one.holder && reached(one.holder));
+    }
+  }
+}
+
+function isSetByMain(key: string): boolean {
+  return assignmentsIn(mainFile() ?? "").reassigned.has(key);
+}
+
+function lastKeyOf({ holders }: Reached): string {
+  return holders.at(-1)?.[1] ?? "";
+}
+
+function stepFrom(at: Reached, step: Step, value: unknown): Reached {
+  const key = typeof step === "string" ? step : "entry" in step ? String(step.entry) : step.variable;
+  return {
+    value,
+    name: `${at.name}.${key}`,
+    file: at.file,
+    route: at.route && [...at.route, step],
+    holders: [...at.holders, [at.value, key]],
+  };
+}
+
+/** Returns a way to the environment, or a global that the program has defined. */
+function globalNamed(name: string): Reached | undefined {
+  if (name === "process" || name === "globalThis" || name === "global")
+    return { value: globalThis[name], name, file: "", route: undefined, holders: [] };
+  const value = isStandardGlobal(name)
+    ? undefined
+    : (Object.getOwnPropertyDescriptor(globalThis, name)?.value as unknown);
+  return value === undefined
+    ? undefined
+    : { value, name: `globalThis.${name}`, file: "", route: ["global", name], holders: [[globalThis, name]] };
+}

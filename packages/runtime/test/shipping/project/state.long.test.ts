@@ -1,0 +1,87 @@
+import { expect, test } from "vitest";
+import { captureWithState } from "../../../src/shipping/closure/capture.ts";
+import { digestOf } from "../../../src/shipping/state/digest.ts";
+import { createStateWatch } from "../../../src/shipping/state/state-watch.ts";
+import { runWithState } from "./run-with-state.ts";
+
+test("an installed package on a thread sees each change of a variable", async () => {
+  const { value } = await runWithState("thread", {
+    "node_modules/tenant/index.js": "exports.get = () => process.env.TENANT;",
+    head: 'import { get } from "tenant";',
+    body: `let staleCount = 0;
+      for (let index = 0; index < 60; index++) if ((process.env.TENANT = String(index)) !== await executor.submit(() => get())) staleCount++;
+      return staleCount;`,
+  });
+  expect(value).toBe(0);
+});
+
+test("a logger, a setup module with an alias, and data that is only sorted or filled cause no warning", async () => {
+  const outcome = await runWithState("thread", {
+    "app/package.json": '{ "type": "module", "imports": { "#c": "./config.js" } }',
+    "app/config.js": "export const config = { rate: 1 };",
+    "app/setup.js": 'import { config } from "#c"; config.rate = 5;',
+    "log.js": `import { randomUUID } from "node:crypto";
+      const started = Date.now(), id = randomUUID().slice(0, 8), prefix = "[" + id + "]";
+      const fields = { pid: process.pid, at: new Date(), time: process.hrtime() }, tiers = [3, 1, 2];
+      const timer = new (class { a = Date.now(); })(), tagged = ((name) => { const tag = \`\${name} \${randomUUID()}\`; return () => tag; })("x");
+      let settings, cache;
+      export const init = (given) => { settings = given; }, setCache = (given) => { cache = given; };
+      export const log = (x) => [started, prefix, timer.a, tagged(), { ...fields }, tiers.sort(), (settings ??= { a: 1 }), (cache ??= new Map()).set(x, x)];`,
+    options: '{ setup: "./app/setup.js" }',
+    head: 'import { config } from "./app/config.js"; import { log } from "./log.js";',
+    body: "log(1); return await executor.submit(() => log(2) && config.rate);",
+  });
+  expect(outcome).toEqual({ value: 5, warnings: [] });
+});
+
+test("lazy configuration, sorted data, listeners, a replaced schema and a start time that was set are reported", async () => {
+  const { warnings } = await runWithState("thread", {
+    "node_modules/schema/index.js":
+      "exports.Schema = class { constructor(max) { this._zod = { def: { max } }; } parse() {} };",
+    "state.js": `import { EventEmitter } from "node:events"; import { Schema } from "schema";
+      const bus = new EventEmitter(), tiers = [1], fields = { at: Date.now(), level: 1 };
+      let settings, schema = new Schema(9), cutoff = Date.now();
+      export function init(given) { settings = given; schema = new Schema(1); cutoff = 0; tiers.push(5); fields.level = 2; bus.on("x", () => {}); }
+      export const report = { asOf: new Date() };
+      export const work = () => [report.asOf, (settings ??= { rate: 1 }).rate, tiers.sort(), bus.emit("x"), schema.parse(), cutoff, fields];`,
+    head: 'import { init, report, work } from "./state.js";',
+    body: "init({ rate: 2 }); report.asOf = new Date(0); await executor.submit(() => work());",
+  });
+  const names = warnings.map((text) => /(\w+) of \S+state\.js/.exec(text)?.[1] ?? text);
+  expect(names.sort()).toEqual(["asOf", "bus", "cutoff", "fields", "schema", "settings", "tiers"]);
+});
+
+test("in process, env has values of its own and ends with a timeout, and a perThread for each request is reported", async () => {
+  const outcome = await runWithState("process", {
+    options: '{ env: { REGION: "east" } }',
+    head: "const region = perThread(() => process.env.REGION);",
+    body: `const other = createExecutor({ threads: 0, env: { REGION: "west" } });
+      const seen = [await executor.submit(region), await other.submit(region), await region()];
+      await other.submit(async () => { for (let index = 0; index < 100; index++) await perThread(() => new Map())(); });
+      await executor.map([1], () => new Promise(() => {}), { timeoutMs: 20 }).catch(() => {});
+      return [...seen, process.env.REGION];`,
+  });
+  expect(outcome).toEqual({
+    value: ["east", "west", "north", "north"],
+    warnings: [expect.stringContaining("call perThread once")],
+  });
+});
+
+test("a receiver cannot confirm a guess of a variable", () => {
+  const watch = createStateWatch({ setup: [], env: {}, isRemote: true, driver: "d" });
+  const sent = JSON.stringify(captureWithState([() => process.env["PIN"]], watch).state.expected);
+  expect(sent).toContain("PIN");
+  expect(sent).not.toContain(String(digestOf(process.env["PIN"], "d")));
+});
+
+test("a large table is not read again for each of the first calls", async () => {
+  const { value } = await runWithState("thread", {
+    "table.js": "export const table = new Map(Array.from({ length: 15000 }, (_, index) => [index, index]));",
+    head: 'import { table } from "./table.js";',
+    body: `let readCount = 0;
+      table.entries = () => (readCount++, Map.prototype.entries.call(table));
+      await Promise.all(Array.from({ length: 20 }, () => executor.submit(() => table.get(1))));
+      return readCount;`,
+  });
+  expect(value).toBeLessThan(20);
+});
