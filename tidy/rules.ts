@@ -67,6 +67,12 @@ const hiddenState: readonly { pattern: RegExp; within: RegExp; except: readonly 
     except: ["warnings.ts"],
     instead: "call warnOnce with a code",
   },
+  {
+    pattern: /\binstanceof Error\b/g,
+    within: /^packages\/(?!testkit)/,
+    except: ["is-error.ts"],
+    instead: "call isError or messageOf, because the errors of Node.js belong to another realm under jest",
+  },
 ];
 
 /** Beginnings of comments that hide the subject. Begin with "Returns", "True if", or the subject. */

@@ -1,4 +1,4 @@
-import { withoutCode } from "@tutti/stdx";
+import { messageOf, withoutCode } from "@tutti/stdx";
 
 /**
  * Stable error codes. Programs should use `code`, because messages may change.
@@ -98,6 +98,6 @@ export class ConsensusError extends Error {
   /** Wraps a thrown value in a ConsensusError and keeps it as the cause. Returns a ConsensusError unchanged. */
   static from(thrown: unknown, code: ConsensusErrorCode): ConsensusError {
     if (thrown instanceof ConsensusError) return thrown;
-    return new ConsensusError(code, thrown instanceof Error ? thrown.message : String(thrown), { cause: thrown });
+    return new ConsensusError(code, messageOf(thrown), { cause: thrown });
   }
 }

@@ -1,4 +1,4 @@
-import { withoutCode } from "@tutti/stdx";
+import { messageOf, withoutCode } from "@tutti/stdx";
 import { type ErrorCodeName, errorNameOf } from "./protocol/error-codes.ts";
 
 /**
@@ -170,7 +170,7 @@ export class CoordError extends Error {
   /** Wraps any thrown value, and keeps it as the cause. Returns a `CoordError` unchanged. */
   static from(thrown: unknown, code: CoordErrorCode): CoordError {
     if (thrown instanceof CoordError) return thrown;
-    return new CoordError(code, thrown instanceof Error ? thrown.message : String(thrown), { cause: thrown });
+    return new CoordError(code, messageOf(thrown), { cause: thrown });
   }
 }
 

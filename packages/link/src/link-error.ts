@@ -1,4 +1,4 @@
-import { withoutCode } from "@tutti/stdx";
+import { messageOf, withoutCode } from "@tutti/stdx";
 
 /**
  * Reasons why a link failed or ended.
@@ -42,6 +42,6 @@ export class LinkError extends Error {
 
   static from(thrown: unknown, code: LinkErrorCode): LinkError {
     if (thrown instanceof LinkError) return thrown;
-    return new LinkError(code, thrown instanceof Error ? thrown.message : String(thrown), { cause: thrown });
+    return new LinkError(code, messageOf(thrown), { cause: thrown });
   }
 }

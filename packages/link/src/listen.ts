@@ -1,3 +1,4 @@
+import { messageOf } from "@tutti/stdx";
 import { shakeHands, type Admit } from "./handshake.ts";
 import type { Link } from "./link.ts";
 import { LinkError } from "./link-error.ts";
@@ -61,7 +62,7 @@ async function openServer(
   try {
     return await host.listen(address, { tls, helloTimeoutMs, ...callbacks });
   } catch (cause) {
-    const reason = cause instanceof Error ? cause.message : String(cause);
+    const reason = messageOf(cause);
     throw new LinkError("listen-failed", `cannot listen on ${address.host}:${address.port}: ${reason}`, { cause });
   }
 }

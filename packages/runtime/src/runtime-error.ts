@@ -1,4 +1,4 @@
-import { withoutCode } from "@tutti/stdx";
+import { isError, withoutCode } from "@tutti/stdx";
 
 /**
  * Stable error codes. Programs should use `code`, because messages may change.
@@ -139,7 +139,7 @@ export class RuntimeError extends Error {
   /** Wraps a thrown value in a RuntimeError and keeps it as the cause. */
   static from(thrown: unknown, code: RuntimeErrorCode = "task-failed"): RuntimeError {
     if (thrown instanceof RuntimeError) return thrown;
-    const name = thrown instanceof Error ? thrown.name : undefined;
+    const name = isError(thrown) ? thrown.name : undefined;
     if (name === "AbortError") return new RuntimeError("canceled", String(thrown), { cause: thrown });
     if (name === "TimeoutError") return new RuntimeError("timeout", String(thrown), { cause: thrown });
     return new RuntimeError(code, String(thrown), { cause: thrown });

@@ -6,6 +6,7 @@ export { ChurningMap } from "./churning-map.ts";
 export { copyBytes } from "./copy-bytes.ts";
 export { guardListeners, runGuarded, type EventNames } from "./guard-listeners.ts";
 export { inParallel } from "./in-parallel.ts";
+export { isError, messageOf } from "./is-error.ts";
 export { linkSignals, type LinkedSignal } from "./linked-signal.ts";
 export {
   checkLoggerMethods,

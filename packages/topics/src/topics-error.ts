@@ -1,4 +1,4 @@
-import { withoutCode } from "@tutti/stdx";
+import { isError, messageOf, withoutCode } from "@tutti/stdx";
 
 /**
  * Stable error codes. Programs should use `code`, because messages may change.
@@ -179,7 +179,7 @@ export class TopicsError extends Error {
   /** Wraps any thrown value, and keeps it as the cause. Returns a `TopicsError` unchanged. */
   static from(thrown: unknown, code: TopicsErrorCode): TopicsError {
     if (thrown instanceof TopicsError) return thrown;
-    return new TopicsError(code, thrown instanceof Error ? thrown.message : String(thrown), { cause: thrown });
+    return new TopicsError(code, messageOf(thrown), { cause: thrown });
   }
 }
 
@@ -199,7 +199,7 @@ export function closedError(): TopicsError {
 
 /** Wraps an error of the ensemble's log or of the file system. Errors that are not about storage get the code `otherwise`. */
 export function storageErrorOf(thrown: unknown, otherwise: TopicsErrorCode): TopicsError {
-  if (thrown instanceof TopicsError || !(thrown instanceof Error)) return TopicsError.from(thrown, otherwise);
+  if (thrown instanceof TopicsError || !isError(thrown)) return TopicsError.from(thrown, otherwise);
   const { code = "", syscall = "listen" } = thrown as NodeJS.ErrnoException;
   const same = (
     ["storage-in-use", "storage-damaged", "storage-format", "storage-foreign", "storage-failed"] as const

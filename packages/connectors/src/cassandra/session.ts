@@ -1,5 +1,6 @@
 import { DatasetError, type TableTask } from "@tutti/dataset";
 import type { Client, QueryOptions, types } from "cassandra-driver";
+import { isError } from "@tutti/stdx";
 import { loadDriver } from "../shared/load-driver.ts";
 import { withRetries } from "../shared/with-retries.ts";
 import type { Cluster } from "./cassandra-options.ts";
@@ -63,9 +64,7 @@ export async function openSession(cluster: Cluster, { secret, signal }: SessionA
 /** Returns the error of each node that the driver has tried. */
 function causesOf(thrown: unknown, { errors }: Driver): readonly Error[] {
   if (!(thrown instanceof errors.NoHostAvailableError)) return [];
-  return Object.values((thrown.innerErrors ?? {}) as Readonly<Record<string, unknown>>).filter(
-    (one) => one instanceof Error,
-  );
+  return Object.values((thrown.innerErrors ?? {}) as Readonly<Record<string, unknown>>).filter((one) => isError(one));
 }
 
 /** True for a wrong login, data center or certificate, which no retry changes. */

@@ -1,5 +1,5 @@
 import { DatasetError } from "@tutti/dataset";
-import { retry, showValue, withoutCode } from "@tutti/stdx";
+import { isError, retry, showValue, withoutCode } from "@tutti/stdx";
 
 /** The option of all stores that have a server. */
 export interface ReconnectOptions {
@@ -41,7 +41,7 @@ const networkCodes: ReadonlySet<unknown> = new Set([
 ]);
 
 export function isNetworkError(thrown: unknown): boolean {
-  return thrown instanceof Error && networkCodes.has((thrown as { readonly code?: unknown }).code);
+  return isError(thrown) && networkCodes.has((thrown as { readonly code?: unknown }).code);
 }
 
 /** Repeats an idempotent attempt with a backoff while its errors are transient. Then throws `connection-lost`. */
@@ -59,6 +59,6 @@ export async function withRetries<T>(attempt: () => Promise<T>, options: RetryOp
 
 /** Returns the message of an error without its code. A failed connection to a name with several addresses has only a code. */
 export function messageOf(thrown: unknown): string {
-  if (!(thrown instanceof Error)) return String(thrown);
+  if (!isError(thrown)) return String(thrown);
   return withoutCode(thrown.message) || String((thrown as { readonly code?: unknown }).code);
 }

@@ -1,4 +1,4 @@
-import { copyBytes, showValue, warnLate } from "@tutti/stdx";
+import { copyBytes, isError, messageOf, showValue, warnLate } from "@tutti/stdx";
 import { ConsensusError } from "../consensus-error.ts";
 import type { Entry } from "../core/entry.ts";
 import { formatZxid, type Zxid } from "../core/zxid.ts";
@@ -82,11 +82,7 @@ function failed(machine: AsyncMachine, zxid: Zxid, thrown: unknown): Applied {
   throw new ConsensusError("machine-failed", message, { cause: thrown });
 }
 
-export function messageOf(thrown: unknown): string {
-  return thrown instanceof Error ? thrown.message : String(thrown);
-}
-
 /** True for errors that depend on the memory or stack of this process. Other replicas may not have them. */
 function isOfProcess(thrown: unknown): boolean {
-  return thrown instanceof Error && /call stack size|allocation failed|out of memory/i.test(thrown.message);
+  return isError(thrown) && /call stack size|allocation failed|out of memory/i.test(thrown.message);
 }

@@ -1,7 +1,7 @@
-import { copyBytes, warnLate } from "@tutti/stdx";
+import { copyBytes, messageOf, warnLate } from "@tutti/stdx";
 import { ConsensusError } from "../consensus-error.ts";
 import type { ResetMark } from "../log/reset-mark.ts";
-import { isPromise, messageOf } from "./call-machine.ts";
+import { isPromise } from "./call-machine.ts";
 import type { AsyncMachine } from "./machine.ts";
 import { isSynchronous, readChunks } from "./read-chunks.ts";
 

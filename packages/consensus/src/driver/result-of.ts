@@ -1,6 +1,6 @@
+import { messageOf } from "@tutti/stdx";
 import { ConsensusError } from "../consensus-error.ts";
 import type { Answer } from "./answer-table.ts";
-import { messageOf } from "./call-machine.ts";
 import type { ProposeResult } from "./replica.ts";
 
 /** Returns the result of an applied request. Throws if the state machine rejected it, or if the result has expired. */

@@ -2,6 +2,7 @@ import { constants, fdatasync, write } from "node:fs";
 import { open, readFile, readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { makeDirectoryDurably, removeWithRetry, renameWithRetry, syncDirectory } from "@tutti/stdx/files";
+import { isError } from "@tutti/stdx";
 import type { Disk, DiskFile, DiskReader } from "../ports/disk.ts";
 import { lockDirectory } from "./directory-lock.ts";
 import { isClaimName } from "./owner-claim.ts";
@@ -43,7 +44,7 @@ function syncData(fd: number): Promise<void> {
 
 /** Returns undefined for the error of a missing file, and throws any other. */
 function ifMissing(thrown: unknown): undefined {
-  if (thrown instanceof Error && "code" in thrown && thrown.code === "ENOENT") return undefined;
+  if (isError(thrown) && "code" in thrown && thrown.code === "ENOENT") return undefined;
   throw thrown;
 }
 

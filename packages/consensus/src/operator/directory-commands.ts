@@ -1,12 +1,11 @@
 import { existsSync } from "node:fs";
 import { copyFile, mkdir, readdir, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { formatAddress, isOutOfSpace } from "@tutti/stdx";
+import { formatAddress, isOutOfSpace, messageOf } from "@tutti/stdx";
 import { syncDirectory } from "@tutti/stdx/files";
 import { formatMembers } from "../core/configuration.ts";
 import { majority } from "../core/quorum.ts";
 import { formatZxid } from "../core/zxid.ts";
-import { messageOf } from "../driver/call-machine.ts";
 import { zab } from "../driver/protocol.ts";
 import { recoverQuorum } from "../driver/recover-quorum.ts";
 import { parseSegmentName } from "../log/recover.ts";

@@ -1,7 +1,6 @@
 import { dial, LinkError } from "@tutti/link";
-import { formatAddress, withoutCode } from "@tutti/stdx";
+import { formatAddress, messageOf, withoutCode } from "@tutti/stdx";
 import type { NodeId } from "../core/entry.ts";
-import { messageOf } from "../driver/call-machine.ts";
 import { linkOptionsOf, type MemberAddress, operatorNode, type TcpTransportOptions } from "../node/tcp-options.ts";
 import { decodeJson, encodeJson } from "../wire/json-bytes.ts";
 import type { OperatorRequests, OperatorResponse, ServerReport } from "./operator-requests.ts";

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { messageOf } from "@tutti/stdx";
 import { areSameMembers, formatMembers, type Members } from "../core/configuration.ts";
 import type { NodeId } from "../core/entry.ts";
 import { majority } from "../core/quorum.ts";
-import { messageOf } from "../driver/call-machine.ts";
 import type { Addresses } from "../history/history.ts";
 import { type CommandContext, isConfirmed, parseId, printRows } from "./command-context.ts";
 import { type EnsembleClient, leaderOf } from "./ensemble-client.ts";

@@ -1,7 +1,6 @@
 import { randomUUID } from "node:crypto";
-import { formatAddress } from "@tutti/stdx";
+import { formatAddress, messageOf } from "@tutti/stdx";
 import { formatZxid } from "../core/zxid.ts";
-import { messageOf } from "../driver/call-machine.ts";
 import { type CommandContext, parseId, printRows } from "./command-context.ts";
 import { hasReport, leaderOf, type Contact, type EnsembleClient, type Responder } from "./ensemble-client.ts";
 import { countVotes, describeOutsider, describeVotes, type EnsembleVotes } from "./ensemble-votes.ts";

@@ -1,7 +1,6 @@
-import { withoutCode } from "@tutti/stdx";
+import { messageOf, withoutCode } from "@tutti/stdx";
 import { membersOf } from "../core/configuration.ts";
 import type { NodeId } from "../core/entry.ts";
-import { messageOf } from "../driver/call-machine.ts";
 import type { Replica } from "../driver/replica.ts";
 import { controlsOf } from "../driver/replica-controls.ts";
 import type { MemberAddress, TcpTransportOptions } from "../node/tcp-options.ts";

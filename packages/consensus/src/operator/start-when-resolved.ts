@@ -1,5 +1,4 @@
-import { retry } from "@tutti/stdx";
-import { messageOf } from "../driver/call-machine.ts";
+import { messageOf, retry } from "@tutti/stdx";
 import type { Logger } from "../ports/logger.ts";
 
 const timeoutMs = 60_000;

@@ -1,4 +1,4 @@
-import { createBackoff, isOutOfSpace, retry, type RetryPolicy } from "@tutti/stdx";
+import { createBackoff, isError, isOutOfSpace, retry, type RetryPolicy } from "@tutti/stdx";
 import type { Logger } from "../ports/logger.ts";
 
 /** A server from one start to its stop. */
@@ -84,7 +84,7 @@ export function surviveFullDisk<Server extends Run>(
       state.problem = fullDisk;
       error = (await backoff.wait()) ? await runAgain().catch((thrown: unknown) => thrown) : undefined;
     }
-    if (state.problem !== undefined && error instanceof Error) logger?.error(error.message);
+    if (state.problem !== undefined && isError(error)) logger?.error(error.message);
     state.problem = undefined;
     return error;
   });

@@ -1,4 +1,4 @@
-import { assert, checkOptions, type OptionNames, type Prng } from "@tutti/stdx";
+import { assert, checkOptions, messageOf, type OptionNames, type Prng } from "@tutti/stdx";
 import { membersOf } from "../core/configuration.ts";
 import { requestKey, type NodeId } from "../core/entry.ts";
 import type { ReplicaMessage } from "../core/messages.ts";
@@ -186,7 +186,7 @@ export async function runStackSimulation<M extends Machine>(options: StackOption
     else if ((await healed(stack, core, endMs)) && slow) await runSlowTrials(trialSceneOf(stack));
     violation = workload.judge?.(clients.history());
   } catch (thrown) {
-    violation = thrown instanceof Error ? thrown.message : String(thrown);
+    violation = messageOf(thrown);
   }
   const { events } = stack.recorder;
   const { protocol = "zab", seed, script, plant } = options;

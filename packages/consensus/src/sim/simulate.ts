@@ -1,4 +1,4 @@
-import { assert, checkOptions, type OptionNames, type Prng } from "@tutti/stdx";
+import { assert, checkOptions, messageOf, type OptionNames, type Prng } from "@tutti/stdx";
 import { membersOf } from "../core/configuration.ts";
 import { requestKey, type NodeId, type ProposalRequest } from "../core/entry.ts";
 import type { ReplicaMessage } from "../core/messages.ts";
@@ -192,7 +192,7 @@ export function runSimulation(options: SimulationOptions): SimulationReport {
     if (isStuck) while (world.queue.runNext(endMs)) events += 1;
     else events += healed(world, core, endMs) + (reconfigures ? 0 : staysSettled(world, core));
   } catch (thrown) {
-    violation = thrown instanceof Error ? thrown.message : String(thrown);
+    violation = messageOf(thrown);
   }
   const sum = (pick: (node: SimNode) => number): number =>
     [...world.nodes.values()].reduce((all, one) => all + pick(one), 0);

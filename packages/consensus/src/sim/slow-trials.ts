@@ -1,4 +1,4 @@
-import { assert, type Prng } from "@tutti/stdx";
+import { assert, messageOf, type Prng } from "@tutti/stdx";
 import type { NodeId } from "../core/entry.ts";
 import type { Machine } from "../driver/machine.ts";
 import { drawBandwidth, type SlowScene } from "./slow-faults.ts";
@@ -32,7 +32,7 @@ export async function runSlowTrials<M extends Machine>(scene: TrialScene<M>): Pr
   };
   for (const [name, trial] of Object.entries(trials)) {
     await trial(scene, chance).catch((cause: unknown) => {
-      throw new Error(`${name}: ${cause instanceof Error ? cause.message : String(cause)}`, { cause });
+      throw new Error(`${name}: ${messageOf(cause)}`, { cause });
     });
   }
 }

@@ -1,4 +1,4 @@
-import { assert } from "@tutti/stdx";
+import { assert, isError } from "@tutti/stdx";
 import type { LoggedConfiguration, Members } from "../core/configuration.ts";
 import type { Entry } from "../core/entry.ts";
 import type { ReplicaMessage } from "../core/messages.ts";
@@ -153,7 +153,7 @@ export class StackNode<M extends Machine> extends SimVictim {
       ((error.code === "storage-failed" && this.host.failureCount > this.#failuresBefore) ||
         (error.code === "storage-damaged" && !this.isTrusted));
     if (!isExpected) {
-      const cause = error instanceof Error && error.cause instanceof Error ? `: ${error.cause.message}` : "";
+      const cause = isError(error) && isError(error.cause) ? `: ${error.cause.message}` : "";
       return this.#options.world.fail(new Error(`replica ${this.id} stops: ${String(error)}${cause}`));
     }
     this.counts.stops += 1;

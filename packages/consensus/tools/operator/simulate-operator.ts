@@ -1,4 +1,4 @@
-import { messageOf } from "../../src/driver/call-machine.ts";
+import { messageOf } from "@tutti/stdx";
 import type { SimProtocol } from "../../src/sim/faults.ts";
 import { OperatedEnsemble } from "./operated-ensemble.ts";
 import { type OperatorFault, operatorFaults, unequalImports } from "./operator-faults.ts";

@@ -1,5 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { parseArgs, type ParseArgsOptionsConfig } from "node:util";
+import { messageOf } from "@tutti/stdx";
 import { CoordError } from "../coord-error.ts";
 import { connect } from "../client/connect.ts";
 import type { ConnectOptions } from "../client/connect-options.ts";
@@ -94,7 +95,7 @@ function parse(name: string, command: TreeCommand, given: readonly string[]): Co
     const fits = positionals.length >= min && positionals.length <= max;
     if (fits || values["help"] === true) return new CommandArguments(positionals, values);
   } catch (cause) {
-    const message = cause instanceof Error ? cause.message : String(cause);
+    const message = messageOf(cause);
     throw new CoordError("invalid-options", message, { cause });
   }
   throw new CoordError("invalid-options", `${name} expects ${command.usage || "no arguments"}; see --help`);

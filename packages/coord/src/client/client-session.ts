@@ -1,4 +1,4 @@
-import { showValue } from "@tutti/stdx";
+import { messageOf, showValue } from "@tutti/stdx";
 import { CoordError } from "../coord-error.ts";
 import { specialPaths } from "../core/zookeeper-path.ts";
 import { errorCodes } from "../protocol/error-codes.ts";
@@ -137,7 +137,7 @@ export class ClientSession implements Session {
     try {
       return codec.decode(data);
     } catch (thrown) {
-      const message = thrown instanceof Error ? thrown.message : String(thrown);
+      const message = messageOf(thrown);
       throw new CoordError("malformed-record", `get ${path}: ${message}`, { path, operation: "get", cause: thrown });
     }
   }

@@ -1,5 +1,6 @@
 import { connect as connectTcp, isIP, type Socket } from "node:net";
 import { connect as connectTls, type ConnectionOptions, createSecureContext } from "node:tls";
+import { messageOf } from "@tutti/stdx";
 import { CoordError } from "../coord-error.ts";
 import type { ByteChannel } from "../ports/byte-channel.ts";
 
@@ -14,7 +15,7 @@ export function checkTls(tls: ClientTls): void {
   try {
     createSecureContext(tls);
   } catch (cause) {
-    const reason = cause instanceof Error ? cause.message : String(cause);
+    const reason = messageOf(cause);
     throw new CoordError("invalid-options", `invalid tls options: ${reason}`, { cause });
   }
 }

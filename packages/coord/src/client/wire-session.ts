@@ -1,4 +1,4 @@
-import { createPrng, guardListeners, type EventNames } from "@tutti/stdx";
+import { createPrng, type EventNames, guardListeners, messageOf } from "@tutti/stdx";
 import { EventEmitter } from "eventemitter3";
 import { CoordError, type CoordErrorCode } from "../coord-error.ts";
 import { errorCodes } from "../protocol/error-codes.ts";
@@ -190,7 +190,7 @@ export class WireSession {
     try {
       return encodeRequest(this.#xid, call.request);
     } catch (thrown) {
-      const reason = thrown instanceof Error ? thrown.message : String(thrown);
+      const reason = messageOf(thrown);
       call.fail("invalid-options", `an argument has the wrong type: ${reason}`, thrown);
       return undefined;
     }

@@ -1,6 +1,6 @@
 import { createServer, type AddressInfo, type Server, type Socket } from "node:net";
 import { createServer as createSecureServer, Server as SecureServer } from "node:tls";
-import { warnOnce } from "@tutti/stdx";
+import { isError, warnOnce } from "@tutti/stdx";
 import { CoordError } from "../coord-error.ts";
 import { TokenBucket } from "../core/token-bucket.ts";
 import { fourLetterWordOf } from "../protocol/four-letter-words.ts";
@@ -117,7 +117,7 @@ async function listen(server: Server, address: ServerAddress): Promise<ServerAdd
   try {
     return await listenOn(server, address);
   } catch (thrown) {
-    const cause = thrown instanceof Error ? (thrown.cause as NodeJS.ErrnoException | undefined) : undefined;
+    const cause = isError(thrown) ? (thrown.cause as NodeJS.ErrnoException | undefined) : undefined;
     if (address.host !== "::" || !noIpv6.has(cause?.code)) throw thrown;
     return listenOn(server, { ...address, host: "0.0.0.0" });
   }

@@ -2,7 +2,7 @@ import { createFileDisk, epochOf, seedStorage } from "@tutti/consensus";
 import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
-import { checkOptions, type OptionNames, showValue, warnOnce } from "@tutti/stdx";
+import { checkOptions, messageOf, type OptionNames, showValue, warnOnce } from "@tutti/stdx";
 import { CoordError } from "../coord-error.ts";
 import { decodeApacheLog } from "../core/apache/log-file.ts";
 import { mergeApacheLogs, type NamedLog } from "../core/apache/merge.ts";
@@ -114,7 +114,7 @@ async function newestSnapshot(files: Files): Promise<SnapshotFile> {
       const bytes = await readFile(path);
       return decodeApacheSnapshotFile(packed === ".gz" ? gunzipSync(bytes) : bytes, zxid);
     } catch (thrown) {
-      problems.push(`${name}: ${thrown instanceof Error ? thrown.message : String(thrown)}`);
+      problems.push(`${name}: ${messageOf(thrown)}`);
     }
   }
   if (problems.length > 0) throw new CoordError("malformed-record", `no snapshot is readable: ${problems.join("; ")}`);

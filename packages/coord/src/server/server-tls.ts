@@ -1,5 +1,6 @@
 import type { X509Certificate } from "node:crypto";
 import { createSecureContext, type SecureContextOptions, type TLSSocket } from "node:tls";
+import { messageOf } from "@tutti/stdx";
 import { CoordError } from "../coord-error.ts";
 import { subjectNameOf } from "./x500-name.ts";
 
@@ -40,7 +41,7 @@ export function checkCertificates(tls: ServerCertificates & TlsPolicy): void {
   try {
     createSecureContext(contextOptionsOf(tls));
   } catch (cause) {
-    const reason = cause instanceof Error ? cause.message : String(cause);
+    const reason = messageOf(cause);
     throw new CoordError("invalid-options", `invalid tls certificate or key: ${reason}`, { cause });
   }
 }

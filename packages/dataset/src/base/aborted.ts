@@ -1,4 +1,4 @@
-import { raceAbort } from "@tutti/stdx";
+import { isError, raceAbort } from "@tutti/stdx";
 import { DatasetError } from "./dataset-error.ts";
 
 export function contextClosed(): DatasetError {
@@ -12,7 +12,7 @@ export function throwIfAborted(signal: AbortSignal | undefined): void {
 
 function abortError(signal: AbortSignal): DatasetError {
   if (signal.reason instanceof DatasetError && signal.reason.code === "executor-closed") return contextClosed();
-  const isTimeout = signal.reason instanceof DOMException && signal.reason.name === "TimeoutError";
+  const isTimeout = isError(signal.reason) && signal.reason.name === "TimeoutError";
   return new DatasetError(
     isTimeout ? "timeout" : "canceled",
     isTimeout ? "the query timed out" : "the query was canceled",

@@ -1,5 +1,5 @@
 import { RuntimeError } from "@tutti/runtime";
-import { withoutCode } from "@tutti/stdx";
+import { isError, withoutCode } from "@tutti/stdx";
 import { hideSecrets } from "./hide-secrets.ts";
 import type { WarningCode } from "./warning-code.ts";
 
@@ -160,7 +160,7 @@ export class DatasetError extends Error {
 
 /** Also reads the errors of other packages, and errors from other threads, which have lost their class. */
 export function hasFlag(thrown: unknown, name: "maybeApplied" | "isConflict"): boolean {
-  return thrown instanceof Error && Reflect.get(thrown, name) === true;
+  return isError(thrown) && Reflect.get(thrown, name) === true;
 }
 
 /** Sets `maybeApplied` of an error of this package. Returns the same object, which may be an error of the program's sink. */
@@ -204,7 +204,7 @@ function codeWithin(error: RuntimeError): DatasetErrorCode | undefined {
 
 function causesOf(error: Error): (Error & { readonly code?: unknown })[] {
   const causes: Error[] = [];
-  for (let cause = error.cause; cause instanceof Error && causes.length < 8; cause = cause.cause) causes.push(cause);
+  for (let cause = error.cause; isError(cause) && causes.length < 8; cause = cause.cause) causes.push(cause);
   return causes;
 }
 

@@ -1,5 +1,6 @@
 import { Code, ConnectError } from "@connectrpc/connect";
 import { fromBinary } from "@bufbuild/protobuf";
+import { isError } from "@tutti/stdx";
 import { DatasetError, type DatasetErrorCode } from "../base/dataset-error.ts";
 import { ErrorInfoSchema } from "./wire/error_info_pb.js";
 
@@ -96,7 +97,7 @@ export function isRejectedByAnalysis(thrown: unknown): boolean {
 /** Returns an error of this package, also if the client of gRPC has wrapped it. */
 function ownErrorOf(thrown: unknown): DatasetError | undefined {
   if (thrown instanceof DatasetError) return thrown;
-  return thrown instanceof Error && thrown.cause instanceof DatasetError ? thrown.cause : undefined;
+  return isError(thrown) && thrown.cause instanceof DatasetError ? thrown.cause : undefined;
 }
 
 function infoOf(bytes: unknown): { readonly metadata?: Readonly<Record<string, string>> } {

@@ -1,3 +1,5 @@
+import { isError } from "@tutti/stdx";
+
 /** The calls that this module needs. A session of `@tutti/coord` has them. */
 export interface ZnodeClient {
   /** The latest zxid that the session has seen. */
@@ -57,7 +59,7 @@ export const markerName = "_batch";
 
 /** True for an error of the client with this code. */
 export function hasCode(thrown: unknown, code: string): boolean {
-  return thrown instanceof Error && (thrown as { readonly code?: unknown }).code === code;
+  return isError(thrown) && (thrown as { readonly code?: unknown }).code === code;
 }
 
 /** Repeats a write whose reply was lost with its connection. The write must be harmless if it is applied twice. */

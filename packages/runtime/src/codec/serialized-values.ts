@@ -1,5 +1,6 @@
 // Examines values before they go through V8's serializer.
 import { types } from "node:util";
+import { isError } from "@tutti/stdx";
 import { RuntimeError } from "../runtime-error.ts";
 import { addInstance, type ValueInstances } from "./value-classes.ts";
 
@@ -63,7 +64,7 @@ export function refuseWhatWouldChange(root: unknown, seen: Set<object>, instance
     if (!restoredPrototypes.has(prototype) && !(instances && addInstance(instances, value)))
       throw cannotTravel(`an instance of ${classNameOf(value)}`);
     if (Object.getOwnPropertySymbols(value).length > 0) throw cannotTravel("an object with symbol keys");
-    if (value instanceof Error && Object.keys(value).length > 0) throw cannotTravel("an Error with own properties");
+    if (isError(value) && Object.keys(value).length > 0) throw cannotTravel("an Error with own properties");
     if (value instanceof Map) for (const [key, item] of value) pending.push(key, item);
     else if (value instanceof Set) for (const item of value) pending.push(item);
     else if (!ArrayBuffer.isView(value)) {
@@ -98,7 +99,7 @@ export function estimateBytes(root: unknown, seen: Set<object>): number {
     if (typeof value !== "object" || value === null || seen.has(value)) continue;
     seen.add(value);
     if (ArrayBuffer.isView(value) || value instanceof ArrayBuffer) byteCount += value.byteLength;
-    else if (value instanceof Error) pending.push(value.message, value.stack);
+    else if (isError(value)) pending.push(value.message, value.stack);
     else if (Array.isArray(value) || value instanceof Set) for (const item of value) pending.push(item);
     else for (const [key, item] of value instanceof Map ? value : Object.entries(value)) pending.push(key, item);
   }

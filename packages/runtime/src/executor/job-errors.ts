@@ -1,4 +1,4 @@
-import { withoutCode } from "@tutti/stdx";
+import { isError, messageOf, withoutCode } from "@tutti/stdx";
 import type { JobFailure } from "../core/job-events.ts";
 import type { JobGraph } from "../core/job.ts";
 import type { SchedulerOutcome } from "../core/scheduler.ts";
@@ -26,7 +26,7 @@ export function errorOfOutcome(
 ): RuntimeError {
   const options = { cause: thrown };
   if (outcome.kind === "outputsLost") {
-    const last = thrown instanceof Error ? `; last: ${withoutCode(thrown.message)}` : "";
+    const last = isError(thrown) ? `; last: ${withoutCode(thrown.message)}` : "";
     const what = `stage ${outcome.stage} (${stages[outcome.stage]?.name}): its outputs were lost ${outcome.runCount} times`;
     return new RuntimeError("block-lost", what + last, options);
   }
@@ -46,7 +46,7 @@ export function errorOfOutcome(
 
 /** Errors for bad input have their own code. An error of the user's function becomes the cause. */
 export function taskFailed(where: string, thrown: unknown): RuntimeError {
-  return new RuntimeError("task-failed", `${where}: ${thrown instanceof Error ? thrown.message : String(thrown)}`, {
+  return new RuntimeError("task-failed", `${where}: ${messageOf(thrown)}`, {
     cause: thrown,
   });
 }
@@ -60,7 +60,7 @@ export function keptLost(key: string): RuntimeError {
 }
 
 export function interruption(reason: unknown, jobName: string): RuntimeError {
-  const isTimeout = reason instanceof Error && reason.name === "TimeoutError";
+  const isTimeout = isError(reason) && reason.name === "TimeoutError";
   if (isTimeout) return new RuntimeError("timeout", `${jobName} timed out (timeoutMs exceeded)`, { cause: reason });
   return new RuntimeError("canceled", `the signal of ${jobName} was aborted`, { cause: reason });
 }
@@ -68,12 +68,11 @@ export function interruption(reason: unknown, jobName: string): RuntimeError {
 /** Describes the error of a job for people. The innermost cause has the stack, because that is where the task failed. */
 export function describeFailure(thrown: unknown): JobFailure {
   let root = thrown;
-  for (let depth = 0; depth < causesMax && root instanceof Error && root.cause instanceof Error; depth += 1)
-    root = root.cause;
+  for (let depth = 0; depth < causesMax && isError(root) && isError(root.cause); depth += 1) root = root.cause;
   // The reason of a master says who canceled the job. Its stack is of no use.
   const isCanceled = thrown instanceof RuntimeError && thrown.code === "canceled";
   const message = thrownText(isCanceled && root instanceof RuntimeError ? root : thrown);
-  const stack = root instanceof Error && root !== thrown && !isCanceled ? root.stack : undefined;
+  const stack = isError(root) && root !== thrown && !isCanceled ? root.stack : undefined;
   return { message: cut(message, messageCharactersMax), ...(typeof stack === "string" && { stack: cutStack(stack) }) };
 }
 

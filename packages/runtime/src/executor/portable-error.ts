@@ -1,6 +1,6 @@
 import { inspect } from "node:util";
 import { deserialize, serialize } from "node:v8";
-import { withoutCode } from "@tutti/stdx";
+import { isError, withoutCode } from "@tutti/stdx";
 import { RuntimeError, type RuntimeErrorCode } from "../runtime-error.ts";
 import type { PortableError } from "./thread-messages.ts";
 
@@ -17,7 +17,7 @@ const builtInClasses = { EvalError, RangeError, ReferenceError, SyntaxError, Typ
 
 /** Describes a thrown value as plain data. */
 export function portError(thrown: unknown, depth: number = 0): PortableError {
-  if (!(thrown instanceof Error)) {
+  if (!isError(thrown)) {
     const fields = typeof thrown === "object" && thrown !== null ? fieldsOf(thrown) : {};
     return {
       name: "Error",

@@ -1,4 +1,5 @@
 import { Worker, type WorkerOptions } from "node:worker_threads";
+import { messageOf } from "@tutti/stdx";
 import type { CapturedBroadcast } from "../broadcast/broadcast.ts";
 import type { CallNote } from "../calls/call-notes.ts";
 import { readableFormat } from "../shipping/closure/wire.ts";
@@ -178,7 +179,7 @@ export function startThread(options: ThreadOptions): Thread {
     else settle(message.kind === "ran" ? taskId : message.id)?.resolve(message);
   });
   worker.on("messageerror", (cause) => end("its response could not be deserialized", cause));
-  worker.on("error", (cause) => end(cause instanceof Error ? cause.message : String(cause), cause));
+  worker.on("error", (cause) => end(messageOf(cause), cause));
   worker.on("exit", (code) => end(`exit code ${code}`));
 
   const terminate = async (reason?: RuntimeError): Promise<void> => {

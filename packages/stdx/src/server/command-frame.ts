@@ -1,5 +1,6 @@
 import { readFileSync, statSync } from "node:fs";
 import { createRequire } from "node:module";
+import { messageOf } from "../is-error.ts";
 
 /** Exit codes that all commands share. `usage`: the command line is wrong. */
 export const exitCodes = { ok: 0, failed: 1, usage: 2 } as const;
@@ -25,7 +26,7 @@ export async function runProgram(program: Program): Promise<void> {
   try {
     process.exitCode = await dispatch(program, process.argv.slice(2));
   } catch (thrown) {
-    process.stderr.write(`${thrown instanceof Error ? thrown.message : String(thrown)}\n`);
+    process.stderr.write(`${messageOf(thrown)}\n`);
     process.exitCode = program.isUsageError?.(thrown) === true ? exitCodes.usage : exitCodes.failed;
   }
 }

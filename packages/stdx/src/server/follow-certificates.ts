@@ -1,4 +1,5 @@
 import { unwatchFile, watchFile } from "node:fs";
+import { messageOf } from "../is-error.ts";
 
 /** Poll the files, because an exchanged mounted secret causes no file system event. */
 const pollMs = 1000;
@@ -13,7 +14,7 @@ export function followCertificates(
   const onChange = (): void =>
     void reload().then(
       () => logger.info(`${content} reloaded`),
-      (thrown: unknown) => logger.error(thrown instanceof Error ? thrown.message : String(thrown)),
+      (thrown: unknown) => logger.error(messageOf(thrown)),
     );
   for (const path of paths) watchFile(path, { interval: pollMs, persistent: false }, onChange);
   return () => {

@@ -1,4 +1,5 @@
 import { inspect } from "node:util";
+import { isError } from "@tutti/stdx";
 import type { VisibleRecord } from "../broker/visible-records.ts";
 import { type Backend, beginCall } from "./backend.ts";
 import { buildBatches, encodeNewRecords } from "./build-batches.ts";
@@ -29,7 +30,7 @@ export async function openDeadLetters(
     await backend.ensureTopic(name, { partitions: 1, settings }, scope);
   }
   return async ({ key, value, headers, timestampMs }, { error, topic, partition, offset, attempt }) => {
-    const description = error instanceof Error || typeof error === "string" ? String(error) : inspect(error);
+    const description = isError(error) || typeof error === "string" ? String(error) : inspect(error);
     const added = {
       error: description.slice(0, errorLengthMax),
       ...{ topic, partition, offset, timestamp: timestampMs, group, attempts: attempt },

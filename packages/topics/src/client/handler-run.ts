@@ -1,5 +1,5 @@
 import { AsyncLocalStorage } from "node:async_hooks";
-import { createBackoff, runGuarded, warnLate } from "@tutti/stdx";
+import { createBackoff, isError, runGuarded, warnLate } from "@tutti/stdx";
 import type { VisibleRecord } from "../broker/visible-records.ts";
 import { TopicsError } from "../topics-error.ts";
 import type { Backend } from "./backend.ts";
@@ -218,7 +218,7 @@ export class HandlerRun<Value, Key> implements HandlerConsumer {
     const { error: cause, topic, partition, offset, attempt } = failure;
     const place = `topic ${topic}, partition ${partition}, offset ${offset}`;
     const what = isDecoded ? `the handler failed for ${place} in attempt ${attempt}` : `cannot decode ${place}`;
-    const reason = cause instanceof Error ? `: ${cause.message}` : "";
+    const reason = isError(cause) ? `: ${cause.message}` : "";
     const message = `${what}${reason}; set deadLetterTopic to go on after such records`;
     throw new TopicsError(isDecoded ? "handler-failed" : "malformed-record", message, {
       cause,

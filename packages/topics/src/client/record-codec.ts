@@ -1,5 +1,5 @@
 import { isUtf8 } from "node:buffer";
-import { warnLate } from "@tutti/stdx";
+import { isError, warnLate } from "@tutti/stdx";
 import { TopicsError } from "../topics-error.ts";
 
 /** Converts keys or values to bytes, and back. */
@@ -61,10 +61,7 @@ export function stringOf(given: unknown, part: "key" | "value"): string {
       "a topic of strings changes bytes, unless they are a Buffer of UTF-8; open the topic with the codec bytes",
     );
   const converted = Object.getPrototypeOf(value) === null ? undefined : String(value);
-  if (
-    converted !== undefined &&
-    (Buffer.isBuffer(value) || value instanceof Error || !/\[object \w+\]/.test(converted))
-  ) {
+  if (converted !== undefined && (Buffer.isBuffer(value) || isError(value) || !/\[object \w+\]/.test(converted))) {
     if (Array.isArray(value))
       warnLate(
         "TUTTI_CHANGED_DATA",
@@ -129,7 +126,7 @@ function jsonOf(value: unknown): string {
   try {
     json = JSON.stringify(value);
     // A replacer is slow, so it runs only if the result has a trace of a loss.
-    if (value instanceof Error || /null|\{\}|\{"0":/.test(String(json))) JSON.stringify(value, warnOfLoss);
+    if (isError(value) || /null|\{\}|\{"0":/.test(String(json))) JSON.stringify(value, warnOfLoss);
   } catch (cause) {
     throw new TopicsError("invalid-options", `the value is not JSON-serializable: ${String(cause)}`, { cause });
   }

@@ -1,4 +1,4 @@
-import { raceAbort, withLogger } from "@tutti/stdx";
+import { isError, raceAbort, withLogger } from "@tutti/stdx";
 import { isMaybeApplied, withMaybeApplied } from "./maybe-applied.ts";
 import type { Isolation } from "../broker/partition.ts";
 import { type VisibleRecord, visibleRecords } from "../broker/visible-records.ts";
@@ -341,6 +341,6 @@ export class TopicHandle<Value, Key> implements Topic<Value, Key> {
 /** Adds the place of a record to an error. An error of a user's codec keeps its class, because programs catch it. */
 function withPlace(thrown: unknown, place: string): unknown {
   if (thrown instanceof TopicsError) return errorAt(place, thrown);
-  if (thrown instanceof Error) Reflect.set(thrown, "message", `${thrown.message} (${place})`);
+  if (isError(thrown)) Reflect.set(thrown, "message", `${thrown.message} (${place})`);
   return thrown;
 }

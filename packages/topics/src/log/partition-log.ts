@@ -1,4 +1,4 @@
-import { isOutOfSpace, processClock } from "@tutti/stdx";
+import { isOutOfSpace, messageOf, processClock } from "@tutti/stdx";
 import type { LogSettings } from "../core/topic-settings.ts";
 import { PartitionState, type StoredPartitionState } from "../core/partition-state.ts";
 import { type BatchHeader, offsetAfter } from "../core/record-batch.ts";
@@ -276,7 +276,7 @@ export class PartitionLog {
    * unknown, so the partition refuses all further batches until it is opened again, or has recovered from a full disk.
    */
   async #fail(thrown: unknown, taken: readonly QueuedBatch[]): Promise<void> {
-    const reason = thrown instanceof Error ? thrown.message : String(thrown);
+    const reason = messageOf(thrown);
     const failure = new TopicsError("storage-failed", `cannot write ${this.#options.name}: ${reason}`, {
       cause: thrown,
     });

@@ -2,6 +2,7 @@ import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { ConsensusError, createFileDisk } from "@tutti/consensus";
 import { makeDirectoryDurably, removeWithRetry, renameWithRetry, syncDirectory } from "@tutti/stdx/files";
+import { isError } from "@tutti/stdx";
 import type { LogDirectory, LogStore } from "../ports/log-files.ts";
 import { TopicsError } from "../topics-error.ts";
 import { DiskFile } from "./disk-file.ts";
@@ -9,7 +10,7 @@ import { DiskSpace, type SpaceOptions } from "./disk-space.ts";
 import { OpenFiles } from "./open-files.ts";
 
 function isMissing(thrown: unknown): boolean {
-  return thrown instanceof Error && "code" in thrown && thrown.code === "ENOENT";
+  return isError(thrown) && "code" in thrown && thrown.code === "ENOENT";
 }
 
 /** The limit of open files is one for the whole process. */

@@ -1,7 +1,7 @@
 // The only file that uses `@platformatic/kafka`. Its connections do TCP, TLS, SASL and the framing. Its producer and consumer are not
 // used, because the API has one implementation of batches, groups and transactions for this process and for servers.
 import type { Connection, ConnectionOptions, Reader } from "@platformatic/kafka";
-import { formatAddress } from "@tutti/stdx";
+import { formatAddress, isError } from "@tutti/stdx";
 import { untilAborted } from "../client/until-aborted.ts";
 import { TopicsError } from "../topics-error.ts";
 import type { ConnectOptions } from "./connect-topics.ts";
@@ -106,9 +106,9 @@ function tlsRemedy(tls: ConnectOptions["tls"]): string {
 function explainFailure(thrown: readonly unknown[], node: ServerNode, tls: ConnectOptions["tls"]): TopicsError {
   const address = formatAddress(node);
   // A set also visits elements that are added during the loop. The deepest errors come last.
-  const found = new Set<ClientFailure>(thrown.filter((one) => one instanceof Error));
+  const found = new Set<ClientFailure>(thrown.filter((one) => isError(one)));
   for (const one of found) {
-    for (const inner of [...(one.errors ?? []), one.cause]) if (inner instanceof Error) found.add(inner);
+    for (const inner of [...(one.errors ?? []), one.cause]) if (isError(inner)) found.add(inner);
   }
   const failures = [...found];
   const reason = failures.at(-1)?.message.trim() || `${String(failures.at(-1)?.code)} at ${address}`;

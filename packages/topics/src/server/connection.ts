@@ -1,5 +1,6 @@
 import { Socket } from "node:net";
 import type { Duplex } from "node:stream";
+import { messageOf } from "@tutti/stdx";
 import { buffers } from "../node/buffer-pool.ts";
 import type { Logger } from "../ports/logger.ts";
 import type { RequestName } from "../protocol/requests.ts";
@@ -105,7 +106,7 @@ export class Connection {
 
   #fail(thrown: unknown): void {
     if (this.#closed.signal.aborted) return;
-    const reason = thrown instanceof Error ? thrown.message : String(thrown);
+    const reason = messageOf(thrown);
     // The reason may quote a client id.
     this.#options.logger.warn(
       `closed the connection of ${this.#client.clientHost}: ${reason.replaceAll(/\p{Cc}/gu, " ")}`,

@@ -1,3 +1,4 @@
+import { messageOf } from "@tutti/stdx";
 import { DatasetError, type DatasetErrorCode } from "../../base/dataset-error.ts";
 import { badValueError, badFileError } from "../scan/read-error.ts";
 import { frameTooDeep, isStackOverflow } from "../../base/too-deep.ts";
@@ -6,7 +7,7 @@ import { frameTooDeep, isStackOverflow } from "../../base/too-deep.ts";
 export function fromEngine(thrown: unknown): DatasetError {
   if (thrown instanceof DatasetError) return thrown;
   if (isStackOverflow(thrown)) return frameTooDeep(thrown);
-  const message = thrown instanceof Error ? thrown.message : String(thrown);
+  const message = messageOf(thrown);
   if (/Max expression depth limit of \d+ exceeded/.test(message)) return frameTooDeep(thrown);
   // The text of a guard ends at `:tutti` if the engine quotes it within a message of its own.
   const guarded = /tutti:([a-z-]+):([\s\S]*?)(?::tutti'|$)/.exec(message);

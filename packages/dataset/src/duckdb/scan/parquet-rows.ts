@@ -1,4 +1,5 @@
 import type { TaskMeter } from "@tutti/runtime";
+import { messageOf } from "@tutti/stdx";
 import { DatasetError, type DatasetErrorCode } from "../../base/dataset-error.ts";
 import { objectBuilder } from "../../base/object-builder.ts";
 import { QueryScope } from "../../base/query-scope.ts";
@@ -172,6 +173,6 @@ function unreadable(path: string, thrown: unknown): DatasetError {
   if (thrown instanceof DatasetError) return thrown;
   const known = fromEngine(thrown);
   if (ownCodes.has(known.code)) return known;
-  const what = thrown instanceof Error ? thrown.message : String(thrown);
+  const what = messageOf(thrown);
   return new DatasetError("unreadable", `${path} cannot be read as Parquet: ${what}`, { cause: thrown });
 }

@@ -1,9 +1,11 @@
+import { isError } from "@tutti/stdx";
+
 /** Messages of the engine about decimals for whose exact result it has too few bits or digits. */
 const tooNarrow =
   /^Out of Range Error: (?:Overflow in \w+ of DECIMAL\(\d+\)|Needed scale \d+)|^Conversion Error: Casting value .* to type DECIMAL\(38,\d+\) failed/;
 
 function isNarrow(thrown: unknown): boolean {
-  return thrown instanceof Error && tooNarrow.test(thrown.message);
+  return isError(thrown) && tooNarrow.test(thrown.message);
 }
 
 /** Runs a query with narrow decimals, and again with wide ones if they overflow. */

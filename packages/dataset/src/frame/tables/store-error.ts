@@ -1,5 +1,5 @@
 import { inspect } from "node:util";
-import { withoutCode } from "@tutti/stdx";
+import { messageOf, withoutCode } from "@tutti/stdx";
 import { throwIfAborted } from "../../base/aborted.ts";
 import { DatasetError, hasFlag } from "../../base/dataset-error.ts";
 import type { Secrets } from "./task-code.ts";
@@ -31,7 +31,7 @@ export function storeError(thrown: unknown, { name, secrets = {} }: NamedStore):
     secret !== undefined && secret.length >= hiddenLengthMin && text.includes(secret) ? [secret] : [],
   );
   if (thrown instanceof DatasetError && shown.length === 0) return thrown;
-  const message = thrown instanceof Error ? thrown.message : String(thrown);
+  const message = messageOf(thrown);
   const hidden = shown.reduce((rest, secret) => rest.replaceAll(secret, "…"), message);
   const flags = { maybeApplied: hasFlag(thrown, "maybeApplied"), isConflict: hasFlag(thrown, "isConflict") };
   if (thrown instanceof DatasetError) return new DatasetError(thrown.code, withoutCode(hidden), flags);

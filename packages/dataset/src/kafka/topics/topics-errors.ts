@@ -1,5 +1,5 @@
 import type { TopicsErrorCode } from "@tutti/topics";
-import { withoutCode } from "@tutti/stdx";
+import { isError, withoutCode } from "@tutti/stdx";
 import { DatasetError, type DatasetErrorCode } from "../../base/dataset-error.ts";
 
 /** Codes of `@tutti/topics` that have a meaning here. A batch is repeated after `connection-lost`. */
@@ -21,7 +21,7 @@ const codes: Readonly<Record<string, DatasetErrorCode>> = {
 
 /** Returns the code of an error of `@tutti/topics`. It goes by the name, because a program may have two copies of the package. */
 export function topicsCodeOf(thrown: unknown): TopicsErrorCode | undefined {
-  return thrown instanceof Error && thrown.name === "TopicsError" ? Reflect.get(thrown, "code") : undefined;
+  return isError(thrown) && thrown.name === "TopicsError" ? Reflect.get(thrown, "code") : undefined;
 }
 
 /** Converts an error of `@tutti/topics`. Returns other errors as they are, and without `otherwise` also those with other codes. */

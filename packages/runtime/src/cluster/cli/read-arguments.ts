@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
-import { parseAddress } from "@tutti/stdx";
+import { messageOf, parseAddress } from "@tutti/stdx";
 import { readPrivateSecret } from "@tutti/stdx/server";
 import { RuntimeError } from "../../runtime-error.ts";
 import type { CoordOptions } from "../coordination/coord-place.ts";
@@ -68,7 +68,7 @@ export function readArguments(given: readonly string[], environment: NodeJS.Proc
   try {
     parsed = parseArgs({ args: [...given], options: flags, allowPositionals: true });
   } catch (cause) {
-    throw new RuntimeError("invalid-argument", cause instanceof Error ? cause.message : String(cause), { cause });
+    throw new RuntimeError("invalid-argument", messageOf(cause), { cause });
   }
   const { values, positionals } = parsed;
   const secretFile = values["secret-file"] ?? environment["TUTTI_SECRET_FILE"];

@@ -1,4 +1,4 @@
-import { formatAddress } from "@tutti/stdx";
+import { formatAddress, messageOf } from "@tutti/stdx";
 import { exitCodes } from "@tutti/stdx/server";
 import { RuntimeError } from "../../runtime-error.ts";
 import { askMaster } from "../driver/ask-master.ts";
@@ -62,7 +62,7 @@ export async function runCommand([command = "", ...rest]: readonly string[], io:
     }
     return await run(command, given, io);
   } catch (thrown) {
-    io.say(thrown instanceof Error ? thrown.message : String(thrown));
+    io.say(messageOf(thrown));
     return thrown instanceof RuntimeError && thrown.code === "invalid-argument" ? exitCodes.usage : exitCodes.failed;
   }
 }

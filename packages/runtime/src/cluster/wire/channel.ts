@@ -2,6 +2,7 @@ import { open as openFile } from "node:fs/promises";
 import path from "node:path";
 import { crc32 } from "node:zlib";
 import type { Link } from "@tutti/link";
+import { messageOf } from "@tutti/stdx";
 import { RuntimeError } from "../../runtime-error.ts";
 import {
   decodeFrame,
@@ -140,7 +141,7 @@ export function openChannel({ link, directory, onMessage, onDown }: ChannelParts
 
 /** Describes a peer that cannot be reached. */
 export function problemOf(reason: unknown): FetchProblem {
-  return { message: reason instanceof Error ? reason.message : String(reason), range: undefined };
+  return { message: messageOf(reason), range: undefined };
 }
 
 /** Buffer of a chunk. `room` is a part of `frame`. */

@@ -1,5 +1,5 @@
 import { createSecureContext, createServer, type Server, type TlsOptions } from "node:tls";
-import { checkOptions, type OptionNames, showValue } from "@tutti/stdx";
+import { checkOptions, isError, type OptionNames, showValue } from "@tutti/stdx";
 import { invalidOptions } from "../../client/option-checks.ts";
 import { ClientLogin, type LoginListener, type LoginRules } from "./client-login.ts";
 import type { PendingLimits } from "./pending-connections.ts";
@@ -46,7 +46,10 @@ function tlsOptionsOf(tls: ServerTls): TlsOptions {
     createSecureContext(context);
   } catch (thrown) {
     // The message of an argument error may quote the key.
-    const reason = thrown instanceof TypeError ? "an option has a wrong type or value" : (thrown as Error).message;
+    const reason =
+      isError(thrown) && thrown.name === "TypeError"
+        ? "an option has a wrong type or value"
+        : (thrown as Error).message;
     throw invalidOptions(`invalid tls certificate or key: ${reason}`);
   }
   return { ...context, requestCert: clientAuth === "need", rejectUnauthorized: true };

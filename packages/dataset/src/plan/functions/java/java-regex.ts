@@ -1,3 +1,4 @@
+import { messageOf } from "@tutti/stdx";
 import { DatasetError } from "../../../base/dataset-error.ts";
 import { parseClass, propertyClass, type CharacterClass } from "./java-regex-class.ts";
 import { atEnd, atLastLine, escapedCharacter, escapes } from "./java-regex-escapes.ts";
@@ -77,7 +78,7 @@ class RegexParser {
       canBeEmpty = new RegExp(`^(?:${whole.probe})$`, "v").test("");
       void new RegExp(whole.js, "v");
     } catch (thrown) {
-      throw this.#error(thrown instanceof Error ? thrown.message : String(thrown));
+      throw this.#error(messageOf(thrown));
     }
     return {
       // The engine has shortcuts for plain patterns, so that one without differences stays as it is.
