@@ -5,6 +5,7 @@ const datasetLayers: readonly (readonly string[])[] = [
   ["base/", "worker-module.ts"],
   ["files/"],
   ["plan/"],
+  ["values/"],
   ["formats/"],
   ["rdd/"],
   ["frame/"],

@@ -61,7 +61,7 @@ export const suites: readonly Suite[] = [
     name: "formats",
     about:
       "each file format and compression of polars, pyarrow, Spark and others; workbooks in calamine and LibreOffice",
-    program: "packages/dataset/test/frame/formats/peers/main.ts",
+    program: "packages/dataset/test/formats/peers/main.ts",
     tools: ["venv", "javac", "mvn", "soffice"],
     nightly: "",
   },

@@ -10,7 +10,7 @@ import type { Context, ParquetOptions, RangeOptions, SourceOptions, TextFileOpti
 import { planParquetRanges } from "./embedded-engine.ts";
 import { encodingOf } from "./formats/text/text-encoding.ts";
 import { findPlan } from "./frame/frame-plan.ts";
-import { registerValueClasses } from "./frame/rows/values.ts";
+import { registerValueClasses } from "./values/values.ts";
 import { createFrameSource, type Frames, type SourceParts } from "./frame/session/create-frame-source.ts";
 import type { FrameSource } from "./frame/session/frame-source.ts";
 import { QueryMonitor } from "./frame/session/query-monitor.ts";

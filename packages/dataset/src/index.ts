@@ -43,7 +43,8 @@ export type {
   ShowOptions,
 } from "./frame/data-frame.ts";
 export type { Column } from "./frame/columns/column.ts";
-export type { RowInput, Literal, Row, RowOf, Shape } from "./frame/columns/column-types.ts";
+export type { RowInput, Literal, RowOf, Shape } from "./frame/columns/column-types.ts";
+export type { Row } from "./values/row.ts";
 export type { Gaps } from "./frame/statistics/gaps.ts";
 export type { StateColumns, StateGroup, StateUpdate, UpdateState } from "./frame/computed/keyed-state.ts";
 export type { GroupedFrame, OpenPivotedFrame, PivotedFrame } from "./frame/groups/grouped-frame.ts";
@@ -112,7 +113,7 @@ export type { ModuleFunction, Secrets, TableTask, TaskCode } from "./frame/table
 export type { SaveMode } from "./files/save-mode.ts";
 export type { OrderKey } from "./frame/columns/order-key.ts";
 export { struct, t, type Int, type LongType, type ShapeOf, type Struct, type Type } from "./frame/columns/schema.ts";
-export { decimal, interval, timestamp, type Decimal, type Interval, type Timestamp } from "./frame/rows/values.ts";
+export { decimal, interval, timestamp, type Decimal, type Interval, type Timestamp } from "./values/values.ts";
 export { window, type Window } from "./frame/columns/window.ts";
 export type { DataType, Field, Schema } from "./plan/data-type.ts";
 export {
@@ -448,7 +449,7 @@ export type {
 } from "./frame/computed/map-async.ts";
 export { vectorCosineSimilarity, vectorInnerProduct, vectorL2Distance } from "./frame/functions/vector-functions.ts";
 
-export type { ArrowInput } from "./frame/formats/arrow/arrow-input.ts";
+export type { ArrowInput } from "./formats/arrow/arrow-input.ts";
 export type { UdfRegistration } from "./frame/session/frame-source.ts";
 export type { SqlResult, SqlScriptOptions, SqlStatement } from "./frame/sql/session/script-options.ts";
 export { checkSqlScript, type SqlCheckOptions, type SqlProblem } from "./check-script.ts";

@@ -2,7 +2,7 @@
  * Tasks of this package. The runtime loads them on every kind of executor.
  * @module
  */
-import { registerValueClasses } from "./frame/rows/values.ts";
+import { registerValueClasses } from "./values/values.ts";
 import { registerMlTools } from "./ml/data/task-tools.ts";
 
 export { runRddStage } from "./rdd/run-stage.ts";

@@ -7,7 +7,6 @@ import type {
   Flat,
   Named,
   Plain,
-  Row,
   RowOf,
   Shape,
   Valued,
@@ -17,6 +16,7 @@ import type {
   ValueAt,
   IsUndeclared,
 } from "./columns/column-types.ts";
+import type { Row } from "../values/row.ts";
 import type { Gaps } from "./statistics/gaps.ts";
 import type { OrderKey } from "./columns/order-key.ts";
 import type { FrameStatistics } from "./statistics/frame-statistics.ts";

@@ -26,9 +26,9 @@ import {
   checkShowOptions,
 } from "./frame-options.ts";
 import { registerFrame } from "./frame-plan.ts";
-import { drawTable } from "./rows/draw-table.ts";
-import { jsonText, jsonValue, localTimestampsAsText } from "./rows/json-rows.ts";
-import { oneByOne } from "./rows/one-by-one.ts";
+import { drawTable } from "../values/draw-table.ts";
+import { jsonText, jsonValue, localTimestampsAsText } from "../values/json-rows.ts";
+import { oneByOne } from "../values/one-by-one.ts";
 import type { ExplainDetail } from "./session/frame-engine.ts";
 import type { FrameSession, PreparedQuery } from "./session/frame-session.ts";
 import type { FrameSource } from "./session/frame-source.ts";
@@ -339,7 +339,7 @@ export abstract class FrameActions {
 
   async toArrow(given?: ArrowOptions): Promise<unknown> {
     const { arrow, ...options } = checkArrowOptions("toArrow", given);
-    const { arrowTable } = await import("./formats/arrow/arrow-table.ts");
+    const { arrowTable } = await import("../formats/arrow/arrow-table.ts");
     return await this.#run("toArrow", options, async (query) => {
       const plan = await this.session.resolve(this.plan, query.scope);
       return await arrowTable(plan.schema, this.#columns(query, plan), arrow);

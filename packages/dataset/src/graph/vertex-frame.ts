@@ -1,4 +1,4 @@
-import { rowsInMemory } from "../frame/rows/rows-in-memory.ts";
+import { rowsInMemory } from "../values/rows-in-memory.ts";
 import type { Struct } from "../frame/columns/schema.ts";
 import type { RddHost } from "../rdd/rdd-handle.ts";
 import type { Rdd } from "../rdd/rdd.ts";

@@ -3,11 +3,11 @@ import { DatasetError } from "../base/dataset-error.ts";
 import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
 import { shorten } from "../base/shorten.ts";
 import { isJson } from "../formats/json/json-values.ts";
-import type { Row } from "../frame/columns/column-types.ts";
+import type { Row } from "../values/row.ts";
 import type { Struct } from "../frame/columns/schema.ts";
-import { avroCodec, loadAvro, type AvroCodec } from "../frame/formats/avro/avro-codec.ts";
-import { avroSchemaOf, type AvroSchema } from "../frame/formats/avro/avro-scalars.ts";
-import { resolveAvro } from "../frame/formats/avro/resolve-avro.ts";
+import { avroCodec, loadAvro, type AvroCodec } from "../formats/avro/avro-codec.ts";
+import { avroSchemaOf, type AvroSchema } from "../formats/avro/avro-scalars.ts";
+import { resolveAvro } from "../formats/avro/resolve-avro.ts";
 import type { DataType, Schema } from "../plan/data-type.ts";
 import { registerSchema, schemaById } from "./schema-registry.ts";
 

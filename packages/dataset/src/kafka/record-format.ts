@@ -1,7 +1,7 @@
 import { DatasetError } from "../base/dataset-error.ts";
 import type { Int, Struct } from "../frame/columns/schema.ts";
-import { jsonReader } from "../frame/rows/json-reader.ts";
-import { timestamp, type Timestamp } from "../frame/rows/values.ts";
+import { jsonReader } from "../formats/json/json-reader.ts";
+import { timestamp, type Timestamp } from "../values/values.ts";
 import {
   arrayOf,
   binaryType,

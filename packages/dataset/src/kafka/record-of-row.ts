@@ -1,7 +1,7 @@
 import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
-import { outputJson } from "../frame/rows/json-rows.ts";
-import { isTimestamp } from "../frame/rows/values.ts";
+import { outputJson } from "../values/json-rows.ts";
+import { isTimestamp } from "../values/values.ts";
 import { shorten } from "../base/shorten.ts";
 import { AvroRecords, type AvroForm } from "./avro-form.ts";
 import { isTopicName } from "./record-places.ts";

@@ -1,9 +1,9 @@
 import { once } from "node:events";
 import { csvField } from "../formats/csv/csv-records.ts";
 import type { DataFrame, QueryOptions } from "../frame/data-frame.ts";
-import { drawTable, valueText } from "../frame/rows/draw-table.ts";
-import { jsonText, withoutZone } from "../frame/rows/json-rows.ts";
-import { mapScalars, unchanged, type Convert } from "../frame/rows/map-scalars.ts";
+import { drawTable, valueText } from "../values/draw-table.ts";
+import { jsonText, withoutZone } from "../values/json-rows.ts";
+import { mapScalars, unchanged, type Convert } from "../values/map-scalars.ts";
 import type { DataType, Schema } from "../plan/data-type.ts";
 import type { ShellOptions } from "./shell-options.ts";
 import type { Terminal } from "./terminal.ts";

@@ -1,6 +1,6 @@
 import { tableFromIPC } from "@uwdata/flechette";
 import { DatasetError } from "../base/dataset-error.ts";
-import { arrowValues, type ArrowColumn } from "../frame/formats/arrow/arrow-values.ts";
+import { arrowValues, type ArrowColumn } from "../formats/arrow/arrow-values.ts";
 import type { ColumnBatch } from "../plan/column-batch.ts";
 import type { Field, Schema } from "../plan/data-type.ts";
 

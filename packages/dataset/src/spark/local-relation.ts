@@ -1,5 +1,5 @@
 import { create, toBinary, type MessageInitShape } from "@bufbuild/protobuf";
-import type { RowsInMemory } from "../frame/session/frame-engine.ts";
+import type { RowsInMemory } from "../values/rows-in-memory.ts";
 import { addArtifact, hashOf } from "./artifacts.ts";
 import type { RelationInit } from "./relation.ts";
 import { rowsToArrow } from "./rows-to-arrow.ts";

@@ -1,6 +1,6 @@
 import * as arrow from "@uwdata/flechette";
-import { arrowLayout, childTypes, type ArrowLayout } from "../frame/rows/arrow-layout.ts";
-import type { RowsInMemory } from "../frame/session/frame-engine.ts";
+import { arrowLayout, childTypes, type ArrowLayout } from "../values/arrow-layout.ts";
+import type { RowsInMemory } from "../values/rows-in-memory.ts";
 import type { DataType } from "../plan/data-type.ts";
 
 type ArrowType = ReturnType<typeof arrow.int32>;

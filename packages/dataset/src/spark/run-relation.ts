@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import type { Row } from "../frame/columns/column-types.ts";
+import type { Row } from "../values/row.ts";
 import type { Schema } from "../plan/data-type.ts";
 import { columnsOfArrow } from "./arrow-columns.ts";
 import { alias, call, integer } from "./expression-message.ts";

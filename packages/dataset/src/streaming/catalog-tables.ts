@@ -4,7 +4,7 @@ import { DatasetError } from "../base/dataset-error.ts";
 import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
 import { QueryScope } from "../base/query-scope.ts";
 import { planOf } from "../frame/frame-plan.ts";
-import { rowsInMemory } from "../frame/rows/rows-in-memory.ts";
+import { rowsInMemory } from "../values/rows-in-memory.ts";
 import type { FrameSession } from "../frame/session/frame-session.ts";
 import type { TableStreamTarget } from "../frame/streams/stream-target.ts";
 import type { Schema } from "../plan/data-type.ts";

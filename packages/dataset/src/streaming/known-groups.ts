@@ -1,6 +1,6 @@
 // Merges a few partial counts and integer sums in memory, because the engine needs milliseconds for any grouping.
-import { createDecimal, type Decimal } from "../frame/rows/values.ts";
-import type { RowsInMemory } from "../frame/session/frame-engine.ts";
+import { createDecimal, type Decimal } from "../values/values.ts";
+import type { RowsInMemory } from "../values/rows-in-memory.ts";
 import type { DataType } from "../plan/data-type.ts";
 import type { Resolved } from "../plan/resolved-plan.ts";
 import { knownKeys, knownValues } from "./known-values.ts";

@@ -1,4 +1,5 @@
-import type { RowsInMemory, LocalRows } from "../frame/session/frame-engine.ts";
+import type { LocalRows } from "../frame/session/frame-engine.ts";
+import type { RowsInMemory } from "../values/rows-in-memory.ts";
 import type { FrameSession } from "../frame/session/frame-session.ts";
 import { type Schema, typeText } from "../plan/data-type.ts";
 import { integerOf } from "../plan/functions/term.ts";

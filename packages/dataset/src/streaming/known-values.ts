@@ -1,6 +1,6 @@
 // Reads times and keys from rows in memory, because even a small query takes milliseconds.
-import { epochMicrosOf, type Timestamp, createTimestamp, createDecimal } from "../frame/rows/values.ts";
-import type { RowsInMemory } from "../frame/session/frame-engine.ts";
+import { epochMicrosOf, type Timestamp, createTimestamp, createDecimal } from "../values/values.ts";
+import type { RowsInMemory } from "../values/rows-in-memory.ts";
 import { isIntegral, isSameType, boundedDecimal } from "../plan/data-type.ts";
 import { literalValue, integerOf } from "../plan/functions/term.ts";
 import type { Resolved, ResolvedCall } from "../plan/resolved-plan.ts";

@@ -1,4 +1,4 @@
-import { epochMicrosOf, type Timestamp } from "../frame/rows/values.ts";
+import { epochMicrosOf, type Timestamp } from "../values/values.ts";
 import { longType, timestampType } from "../plan/data-type.ts";
 import type { Resolved, ResolvedPlan } from "../plan/resolved-plan.ts";
 import { columnAt } from "../plan/analyze/scope.ts";

@@ -1,6 +1,6 @@
 import type { RowOf, Shape } from "../frame/columns/column-types.ts";
 import type { DataFrame } from "../frame/data-frame.ts";
-import { oneByOne } from "../frame/rows/one-by-one.ts";
+import { oneByOne } from "../values/one-by-one.ts";
 import { streamBatches } from "../frame/session/stream-batches.ts";
 import type { StreamOptions } from "../frame/streams/stream-query.ts";
 

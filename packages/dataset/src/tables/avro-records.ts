@@ -5,7 +5,7 @@ import { DatasetError } from "../base/dataset-error.ts";
  * @internal
  */
 export async function* avroRecords(name: string, content: Uint8Array): AsyncGenerator<readonly object[]> {
-  const { plainRecords } = await import("../frame/formats/avro/avro-file.ts");
+  const { plainRecords } = await import("../formats/avro/avro-file.ts");
   try {
     yield* plainRecords(name, Buffer.from(content.buffer, content.byteOffset, content.length));
   } catch (cause) {

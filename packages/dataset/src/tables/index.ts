@@ -4,7 +4,7 @@
  * @module
  */
 export { throwIfAborted } from "../base/aborted.ts";
-export { jsonTextWith } from "../frame/rows/json-rows.ts";
+export { jsonTextWith } from "../values/json-rows.ts";
 export { untilAborted } from "../base/aborted.ts";
 export { typeText } from "../plan/data-type.ts";
 export { sparkStringText } from "../plan/parse/parse-name.ts";

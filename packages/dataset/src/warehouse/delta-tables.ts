@@ -2,7 +2,7 @@ import { DatasetError } from "../base/dataset-error.ts";
 import type { QueryScope } from "../base/query-scope.ts";
 import { absoluteName } from "../files/commits/directory-tree.ts";
 import type { DataFrame, QueryOptions } from "../frame/data-frame.ts";
-import { rowsInMemory } from "../frame/rows/rows-in-memory.ts";
+import { rowsInMemory } from "../values/rows-in-memory.ts";
 import type { FrameSource } from "../frame/session/frame-source.ts";
 import type { NameLookup } from "../frame/sql/session/command-runner.ts";
 import { deltaPathOf } from "../frame/sql/spark-sql-inputs.ts";

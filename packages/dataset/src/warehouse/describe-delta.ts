@@ -1,4 +1,4 @@
-import { rowsInMemory } from "../frame/rows/rows-in-memory.ts";
+import { rowsInMemory } from "../values/rows-in-memory.ts";
 import { deltaPathOf } from "../frame/sql/spark-sql-inputs.ts";
 import { fieldsOf, type DataType } from "../plan/data-type.ts";
 import type { CommandOf } from "../plan/parse/commands/command-tree.ts";

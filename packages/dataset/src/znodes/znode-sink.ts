@@ -3,7 +3,7 @@ import { DatasetError } from "../base/dataset-error.ts";
 import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
 import type { AnyFrame } from "../frame/columns/column-types.ts";
 import type { DataFrame } from "../frame/data-frame.ts";
-import { outputJson } from "../frame/rows/json-rows.ts";
+import { outputJson } from "../values/json-rows.ts";
 import { perQuery } from "../streaming/per-query.ts";
 import type { SinkQuery } from "../frame/streams/stream-sink.ts";
 import { hasCode, markerName, repeated, type ZnodeClient, type ZnodeTransaction } from "./znode-client.ts";

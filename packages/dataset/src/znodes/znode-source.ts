@@ -3,7 +3,7 @@ import { DatasetError } from "../base/dataset-error.ts";
 import { struct, t, type Int, type Struct } from "../frame/columns/schema.ts";
 import { perQuery } from "../streaming/per-query.ts";
 import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
-import { timestamp, type Timestamp } from "../frame/rows/values.ts";
+import { timestamp, type Timestamp } from "../values/values.ts";
 import { News } from "../streaming/sources/news.ts";
 import type { StreamSource } from "../frame/streams/stream-source.ts";
 import { hasCode, markerName, repeated, type ZnodeClient, type ZnodeData } from "./znode-client.ts";

@@ -1,7 +1,7 @@
 import { QueryScope } from "../../src/base/query-scope.ts";
 import { call, col, lit, when, type Column, type DataFrame, type FrameSource } from "../../src/index.ts";
 import { createColumn, toExpression } from "../../src/frame/columns/column-handle.ts";
-import { createDecimal, createTimestamp, isDecimal, isInterval, isTimestamp } from "../../src/frame/rows/values.ts";
+import { createDecimal, createTimestamp, isDecimal, isInterval, isTimestamp } from "../../src/values/values.ts";
 import type { FrameSession } from "../../src/frame/session/frame-session.ts";
 import type { DataType } from "../../src/plan/data-type.ts";
 import { parseType, sparkTypeText } from "../../src/plan/parse/parse-type.ts";

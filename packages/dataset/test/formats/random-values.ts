@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import { createDecimal, createInterval, createTimestamp } from "../../src/frame/rows/values.ts";
+import { createDecimal, createInterval, createTimestamp } from "../../src/values/values.ts";
 import { arrayOf, mapOf, type DataType } from "../../src/plan/data-type.ts";
 
 export const scalarTypes: readonly DataType[] = [

@@ -1,7 +1,7 @@
 import { mkdir, symlink, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { expect, test } from "vitest";
-import { jsonReader } from "../../src/frame/rows/json-reader.ts";
+import { jsonReader } from "../../src/formats/json/json-reader.ts";
 import { collectWarnings } from "../collect-warnings.ts";
 import { openWithFolder } from "../open-with-folder.ts";
 import { createContext, decimal, inputFileName, struct, t, timestamp } from "../../src/index.ts";

@@ -57,7 +57,7 @@ async function instantiationsOf(compiler: string, source: string): Promise<numbe
     allowImportingTsExtensions: true,
   };
   const base = path.join(root, "tsconfig.base.json");
-  const files = [`${name}.ts`, path.join(root, "packages/dataset/src/frame/formats/untyped-modules.d.ts")];
+  const files = [`${name}.ts`, path.join(root, "packages/dataset/src/formats/untyped-modules.d.ts")];
   writeFileSync(config, JSON.stringify({ extends: base, compilerOptions, files }));
   const args = ["-p", config, "--extendedDiagnostics"];
   const { stdout } = await run(path.join(root, "node_modules/.bin", compiler), args, { cwd: root }).catch(

@@ -1,7 +1,7 @@
 import path from "node:path";
 import { DuckDBInstance, type DuckDBConnection } from "@duckdb/node-api";
 import { sqlText } from "../../src/plan/functions/sql-type.ts";
-import { isDecimal, isTimestamp } from "../../src/frame/rows/values.ts";
+import { isDecimal, isTimestamp } from "../../src/values/values.ts";
 import { tableNames } from "./tables.ts";
 
 type AnyRow = Readonly<Record<string, unknown>>;

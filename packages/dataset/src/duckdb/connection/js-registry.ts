@@ -1,7 +1,7 @@
 import type { DuckDBConnection, DuckDBScalarFunction } from "@duckdb/node-api";
 import { runNativeSync } from "@tutti/runtime";
 import { assert } from "@tutti/stdx";
-import type { RowsInMemory } from "../../frame/session/frame-engine.ts";
+import type { RowsInMemory } from "../../values/rows-in-memory.ts";
 import type { JsFunction } from "../../frame/session/js-functions.ts";
 import type { JsSignature } from "../../plan/functions/user-functions.ts";
 import { builtInsOf, createBuiltIn } from "../functions/built-in-functions.ts";

@@ -1,11 +1,6 @@
 import { contextClosed } from "../../base/aborted.ts";
-import type {
-  QueryRun,
-  StreamEngine,
-  RowsInMemory,
-  StreamTable,
-  TableUpdate,
-} from "../../frame/session/frame-engine.ts";
+import type { QueryRun, StreamEngine, StreamTable, TableUpdate } from "../../frame/session/frame-engine.ts";
+import type { RowsInMemory } from "../../values/rows-in-memory.ts";
 import type { Schema } from "../../plan/data-type.ts";
 import { sqlName, sqlType } from "../../plan/functions/sql-type.ts";
 import { literalValue } from "../../plan/functions/term.ts";

@@ -1,7 +1,7 @@
 import { DatasetError } from "../../base/dataset-error.ts";
 import { fieldValue } from "../../base/field-value.ts";
 import { shorten } from "../../base/shorten.ts";
-import type { Row } from "../../frame/columns/column-types.ts";
+import type { Row } from "../../values/row.ts";
 import type { Schema } from "../../plan/data-type.ts";
 
 /** Copies the rows of a batch, because a source may reuse its objects. Rejects rows whose values would be read as NULL. */

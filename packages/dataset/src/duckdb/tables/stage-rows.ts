@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { objectBuilder } from "../../base/object-builder.ts";
-import type { Row } from "../../frame/columns/column-types.ts";
+import type { Row } from "../../values/row.ts";
 import type { SinkTarget, StagedRows } from "../../frame/session/frame-engine.ts";
 import type { WriteRows } from "../../frame/tables/table-sink.ts";
 import type { Schema } from "../../plan/data-type.ts";

@@ -15,9 +15,9 @@ import {
 } from "@duckdb/node-api";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { SizedRows } from "../../frame/computed/row-buffer.ts";
-import { mapScalars } from "../../frame/rows/map-scalars.ts";
-import { epochDaysOf, epochMicrosOf, type Decimal, type Interval, type Timestamp } from "../../frame/rows/values.ts";
-import type { RowsInMemory } from "../../frame/session/frame-engine.ts";
+import { mapScalars } from "../../values/map-scalars.ts";
+import { epochDaysOf, epochMicrosOf, type Decimal, type Interval, type Timestamp } from "../../values/values.ts";
+import type { RowsInMemory } from "../../values/rows-in-memory.ts";
 import type { DataType, Field } from "../../plan/data-type.ts";
 import { toEngineType } from "./engine-type.ts";
 

@@ -10,8 +10,8 @@ import type {
   DuckDBTimestampTZValue,
   DuckDBType,
 } from "@duckdb/node-api";
-import { fromStoredNumber, mapScalars, unchanged, type Convert } from "../../frame/rows/map-scalars.ts";
-import { createDecimal, createInterval } from "../../frame/rows/values.ts";
+import { fromStoredNumber, mapScalars, unchanged, type Convert } from "../../values/map-scalars.ts";
+import { createDecimal, createInterval } from "../../values/values.ts";
 import { fieldsOf, someType, type DataType, type Field } from "../../plan/data-type.ts";
 import { mapItems, mapRaw, readRaw, type ColumnReader } from "./column-reader.ts";
 import { readStrings } from "./string-reader.ts";

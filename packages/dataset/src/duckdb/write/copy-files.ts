@@ -7,7 +7,7 @@ import { formatPartitionName, parsePartitionName } from "../../files/paths/parti
 import { copyFile } from "../../files/copy-file.ts";
 import { filesBelow, moveFiles, type FilePlace } from "../../files/publish/publish-steps.ts";
 import { partName } from "../../files/output-directory.ts";
-import { writtenRowsMax } from "../../frame/formats/excel/write-sheet.ts";
+import { writtenRowsMax } from "../../formats/excel/write-sheet.ts";
 import type { EngineConnection } from "../connection/engine-connection.ts";
 import { sliceColumn, type FileForm } from "./file-form.ts";
 import { numberFiles } from "./number-files.ts";

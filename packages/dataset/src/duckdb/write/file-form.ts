@@ -1,6 +1,6 @@
 import { csvField } from "../../formats/csv/csv-records.ts";
 import { encodingOf } from "../../formats/text/text-encoding.ts";
-import type { RowFormat } from "../../frame/formats/row-format.ts";
+import type { RowFormat } from "../../formats/row-format.ts";
 import type { SaveTarget } from "../../frame/session/frame-engine.ts";
 import { encodeJsonColumn } from "../../plan/codecs/json-codec.ts";
 import { encodeText } from "../../plan/codecs/text-codec.ts";

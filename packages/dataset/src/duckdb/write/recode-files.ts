@@ -4,7 +4,7 @@ import { createGzip, createZstdCompress } from "node:zlib";
 import { localFiles } from "../../files/local-files.ts";
 import { chunksOfWhole } from "../../files/read-file.ts";
 import { createEncoder } from "../../formats/text/text-encoder.ts";
-import { loadFormat } from "../../frame/formats/load-format.ts";
+import { loadFormat } from "../../formats/load-format.ts";
 import { stringType } from "../../plan/data-type.ts";
 import type { EngineConnection } from "../connection/engine-connection.ts";
 import { batchesOf, openQuery } from "../connection/read-chunks.ts";

@@ -11,9 +11,9 @@ import type { Column } from "./column.ts";
 import { planOf } from "../frame-plan.ts";
 import type { OrderKey } from "./order-key.ts";
 import { dataTypeOf } from "./schema.ts";
-import { isDecimal, isInterval, isTimestamp } from "../rows/values.ts";
+import { isDecimal, isInterval, isTimestamp } from "../../values/values.ts";
 import type { Window } from "./window.ts";
-import { typedArrayType } from "../rows/typed-arrays.ts";
+import { typedArrayType } from "../../values/typed-arrays.ts";
 
 /** The engine parses and binds each value of a list on its own, which takes seconds for longer lists. */
 const quickListLengthMax = 10_000;

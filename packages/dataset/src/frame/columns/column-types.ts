@@ -1,5 +1,6 @@
+import type { Row } from "../../values/row.ts";
 import type { Int } from "./schema.ts";
-import type { Decimal, Interval, Timestamp } from "../rows/values.ts";
+import type { Decimal, Interval, Timestamp } from "../../values/values.ts";
 
 declare const valueType: unique symbol;
 declare const nameType: unique symbol;
@@ -27,9 +28,6 @@ export type Constraint<S> = [S] extends [unknown] ? Shape[string] : S;
 
 /** The constraint `C` of `S` if it declares columns, and else `S` itself. */
 export type Visible<S, C> = string extends keyof C ? S : C;
-
-/** Rows of a frame without declared columns. */
-export type Row = { readonly [name: string]: unknown };
 
 /** An expression with a value in each row. `V`: its type in JavaScript; `never`: unknown to the compiler. */
 export interface Valued<V> {

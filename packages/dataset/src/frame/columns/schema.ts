@@ -21,7 +21,7 @@ import {
 import { checkDistinct } from "../../plan/column-names.ts";
 import { shorten } from "../../base/shorten.ts";
 import type { Shape } from "./column-types.ts";
-import type { Decimal, Interval, Timestamp } from "../rows/values.ts";
+import type { Decimal, Interval, Timestamp } from "../../values/values.ts";
 
 declare const intBrand: unique symbol;
 declare const typeValue: unique symbol;

@@ -5,7 +5,7 @@ import { shorten } from "../../base/shorten.ts";
 import { literalOf, toColumnExpression, toSortKey } from "./column-handle.ts";
 import type { Valued } from "./column-types.ts";
 import type { OrderKey } from "./order-key.ts";
-import { isInterval, type Interval } from "../rows/values.ts";
+import { isInterval, type Interval } from "../../values/values.ts";
 
 /** The rows that a window function uses for each row. */
 export interface Window {

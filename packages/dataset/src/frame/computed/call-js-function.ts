@@ -3,9 +3,9 @@ import { shorten } from "../../base/shorten.ts";
 import type { ColumnBatch } from "../../plan/column-batch.ts";
 import { typeText } from "../../plan/data-type.ts";
 import { valueCopier } from "../../plan/value-copier.ts";
-import { fitsType } from "../rows/rows-in-memory.ts";
+import { fitsType } from "../../values/rows-in-memory.ts";
 import type { JsFunction } from "../session/js-functions.ts";
-import { withPlainArrays } from "../rows/typed-arrays.ts";
+import { withPlainArrays } from "../../values/typed-arrays.ts";
 
 /** Calls a function for each row, and checks its results. A row with a NULL gives NULL. Columns beyond the parameters are not passed. */
 export function callJsFunction({ fn, signature }: JsFunction, batch: ColumnBatch): unknown[] {

@@ -1,6 +1,6 @@
 import type { RowOf, Shape, RowInput } from "../columns/column-types.ts";
 import type { Struct } from "../columns/schema.ts";
-import type { Timestamp } from "../rows/values.ts";
+import type { Timestamp } from "../../values/values.ts";
 
 /** The rows of one key, and what the program keeps about it. */
 export interface StateGroup<S extends Shape, K, T extends Shape> {

@@ -4,10 +4,9 @@ import { createPacer } from "../../base/create-pacer.ts";
 import type { DatasetError } from "../../base/dataset-error.ts";
 import { createPrivateDirectory } from "../../files/fragment-directory.ts";
 import type { Schema } from "../../plan/data-type.ts";
-import type { Row } from "../columns/column-types.ts";
-import { rowsInMemory } from "../rows/rows-in-memory.ts";
-import type { RowsInMemory } from "../session/frame-engine.ts";
-import { sizerOf } from "./value-bytes.ts";
+import type { Row } from "../../values/row.ts";
+import { rowsInMemory, type RowsInMemory } from "../../values/rows-in-memory.ts";
+import { sizerOf } from "../../values/value-bytes.ts";
 import { warnOfMisspelledKeys } from "../../formats/json/misspelled-keys.ts";
 
 /** Rows with their estimated size in the heap. */

@@ -2,7 +2,7 @@ import { throwIfAborted } from "../../base/aborted.ts";
 import { callUser } from "../../base/context-warnings.ts";
 import { createPacer } from "../../base/create-pacer.ts";
 import type { QueryScope } from "../../base/query-scope.ts";
-import type { Row } from "../columns/column-types.ts";
+import type { Row } from "../../values/row.ts";
 import type { AsyncStep } from "./map-async.ts";
 import { createStepCaller } from "./step-caller.ts";
 

@@ -7,7 +7,7 @@ import { shorten } from "../../base/shorten.ts";
 import type { PlanNode } from "../../plan/plan-node.ts";
 import type { Struct } from "../columns/schema.ts";
 import type { GroupParts } from "../groups/grouped-frame-handle.ts";
-import { rowsInMemory } from "../rows/rows-in-memory.ts";
+import { rowsInMemory } from "../../values/rows-in-memory.ts";
 import type { FrameSession } from "../session/frame-session.ts";
 import { computedPlan, keyColumn } from "./computed-rows.ts";
 import { Groups, updateGroups } from "./update-groups.ts";

@@ -4,7 +4,7 @@ import { DatasetError } from "../../base/dataset-error.ts";
 import { deepCopy } from "../../base/deep-copy.ts";
 import { shorten } from "../../base/shorten.ts";
 import { rowCopier } from "../../plan/value-copier.ts";
-import type { Row } from "../columns/column-types.ts";
+import type { Row } from "../../values/row.ts";
 import type { AsyncCall, AsyncStep } from "./map-async.ts";
 
 /** A longer delay would make a timer fire at once. */

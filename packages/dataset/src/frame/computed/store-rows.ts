@@ -5,8 +5,8 @@ import type { Schema } from "../../plan/data-type.ts";
 import { frameJobOf } from "../../rdd/frame-job.ts";
 import { RddHandle } from "../../rdd/rdd-handle.ts";
 import type { Rdd } from "../../rdd/rdd.ts";
-import type { Row } from "../columns/column-types.ts";
-import { rowsInMemory } from "../rows/rows-in-memory.ts";
+import type { Row } from "../../values/row.ts";
+import { rowsInMemory } from "../../values/rows-in-memory.ts";
 import type { LocalRows } from "../session/frame-engine.ts";
 import type { FrameHost } from "../session/frame-host.ts";
 

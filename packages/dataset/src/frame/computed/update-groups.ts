@@ -3,8 +3,8 @@ import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { shorten } from "../../base/shorten.ts";
 import { keyColumn } from "./computed-rows.ts";
-import { jsonTextWith } from "../rows/json-rows.ts";
-import type { Timestamp } from "../rows/values.ts";
+import { jsonTextWith } from "../../values/json-rows.ts";
+import type { Timestamp } from "../../values/values.ts";
 
 type AnyRow = Record<string, unknown>;
 

@@ -3,7 +3,7 @@ import { shorten } from "../../base/shorten.ts";
 import type { NullIn, Numeric, Valued } from "../columns/column-types.ts";
 import type { Column } from "../columns/column.ts";
 import type { Int } from "../columns/schema.ts";
-import type { Interval } from "../rows/values.ts";
+import type { Interval } from "../../values/values.ts";
 import { lambda } from "./lambda.ts";
 import {
   define,

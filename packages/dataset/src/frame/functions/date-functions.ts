@@ -4,7 +4,7 @@ import { shorten } from "../../base/shorten.ts";
 import { optionChecker, type OptionChecker } from "../../base/option-checker.ts";
 import type { Column } from "../columns/column.ts";
 import type { Int } from "../columns/schema.ts";
-import type { Interval, Timestamp } from "../rows/values.ts";
+import type { Interval, Timestamp } from "../../values/values.ts";
 import {
   define,
   type Arg,

@@ -1,6 +1,6 @@
 import type { Column } from "../columns/column.ts";
 import type { Int } from "../columns/schema.ts";
-import type { Decimal, Interval } from "../rows/values.ts";
+import type { Decimal, Interval } from "../../values/values.ts";
 import {
   define,
   type Arg,

@@ -4,7 +4,7 @@ import { shorten } from "../../base/shorten.ts";
 import { isColumn } from "../columns/column-handle.ts";
 import type { Valued } from "../columns/column-types.ts";
 import type { Column } from "../columns/column.ts";
-import { createInterval, type Interval, type Timestamp } from "../rows/values.ts";
+import { createInterval, type Interval, type Timestamp } from "../../values/values.ts";
 import { callWithNames } from "./string-arguments.ts";
 import { microsOf, type TimeWindow } from "./date-functions.ts";
 import type { Arg, ColumnOrName, Moment, NullOf } from "./signature.ts";

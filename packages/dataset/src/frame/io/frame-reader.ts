@@ -1,4 +1,5 @@
-import type { Row, Shape } from "../columns/column-types.ts";
+import type { Shape } from "../columns/column-types.ts";
+import type { Row } from "../../values/row.ts";
 import type { DataFrame } from "../data-frame.ts";
 import type { Struct } from "../columns/schema.ts";
 import type { TableSource } from "../tables/table-source.ts";

@@ -18,7 +18,7 @@ import { partsOfName } from "../../plan/parse/parse-name.ts";
 import { isPeerFormat, type FileFormat, type PlanNode } from "../../plan/plan-node.ts";
 import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
 import type { QueryOptions } from "../data-frame.ts";
-import { avroSchemaOf } from "../formats/avro/avro-scalars.ts";
+import { avroSchemaOf } from "../../formats/avro/avro-scalars.ts";
 import { checkTexts } from "../frame-arguments.ts";
 import { checkQueryOptions, checkSinkOptions, checkTableOptions } from "../frame-options.ts";
 import type { FrameSession } from "../session/frame-session.ts";

@@ -1,14 +1,14 @@
 import { DatasetError } from "../../base/dataset-error.ts";
 import { shorten } from "../../base/shorten.ts";
 import type { Rdd } from "../../rdd/rdd.ts";
-import type { Row } from "../columns/column-types.ts";
+import type { Row } from "../../values/row.ts";
 import type { Struct } from "../columns/schema.ts";
 import { inBatches, storeBatches, storeRdd, type StoreParts } from "../computed/store-rows.ts";
 import { createFrame, frameOfRdd } from "../data-frame-handle.ts";
-import type { ArrowInput } from "../formats/arrow/arrow-input.ts";
-import { arrowInMemory, isArrowInput } from "../formats/arrow/arrow-rows.ts";
+import type { ArrowInput } from "../../formats/arrow/arrow-input.ts";
+import { arrowInMemory, isArrowInput } from "../../formats/arrow/arrow-rows.ts";
 import { createFrameReader } from "../io/frame-reader-handle.ts";
-import { rowsInMemory } from "../rows/rows-in-memory.ts";
+import { rowsInMemory } from "../../values/rows-in-memory.ts";
 import { SqlSession, type SqlAccess } from "../sql/session/sql-session.ts";
 import { sqlLookups, sqlMembers } from "../sql/sql-members.ts";
 import type { FrameEngine, LocalRows } from "./frame-engine.ts";

@@ -13,13 +13,7 @@ import type { QueryOptions } from "../data-frame.ts";
 import type { WriteOptions } from "../io/frame-writer.ts";
 import type { AnyTableSink, TableWrite, WriteJob } from "../tables/table-sink.ts";
 import type { WriteRules } from "../tables/write-rules.ts";
-
-/** Rows in memory, by column. */
-export interface RowsInMemory {
-  readonly schema: Schema;
-  readonly rowCount: number;
-  readonly columns: readonly (readonly unknown[])[];
-}
+import type { RowsInMemory } from "../../values/rows-in-memory.ts";
 
 /** Rows from JavaScript that are too many for the heap. */
 export interface StoredRows {

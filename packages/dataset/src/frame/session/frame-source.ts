@@ -2,7 +2,6 @@ import type { Rdd } from "../../rdd/rdd.ts";
 import type {
   AnyFrame,
   Literal,
-  Row,
   Shape,
   ShapeOfRows,
   RowInput,
@@ -10,10 +9,11 @@ import type {
   NumberArray,
   RowOf,
 } from "../columns/column-types.ts";
+import type { Row } from "../../values/row.ts";
 import type { Column } from "../columns/column.ts";
 import type { Struct } from "../columns/schema.ts";
 import type { DataFrame } from "../data-frame.ts";
-import type { ArrowInput } from "../formats/arrow/arrow-input.ts";
+import type { ArrowInput } from "../../formats/arrow/arrow-input.ts";
 import type { FrameReader } from "../io/frame-reader.ts";
 import type { Catalog } from "../sql/catalog.ts";
 import type { SqlResult, SqlScriptOptions } from "../sql/session/script-options.ts";

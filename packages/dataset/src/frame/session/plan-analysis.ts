@@ -28,7 +28,8 @@ import { sparkReadings, warnOfDialect, withDialectHint } from "../sql/default-di
 import { withoutTerminator } from "../sql/engine-tokens.ts";
 import { withSubqueryInputs } from "../sql/subquery-inputs.ts";
 import { loadDeferred } from "./deferred-plan.ts";
-import type { FrameEngine, QueryRun, RowsInMemory } from "./frame-engine.ts";
+import type { FrameEngine, QueryRun } from "./frame-engine.ts";
+import type { RowsInMemory } from "../../values/rows-in-memory.ts";
 import type { FrameHost } from "./frame-host.ts";
 import { readsStream } from "./stream-batches.ts";
 

@@ -11,7 +11,7 @@ import type { Resolved } from "../../plan/resolved-plan.ts";
 import type { SessionNames } from "../../plan/sql/session-names.ts";
 import { createFrame } from "../data-frame-handle.ts";
 import type { DataFrame } from "../data-frame.ts";
-import { rowsInMemory } from "../rows/rows-in-memory.ts";
+import { rowsInMemory } from "../../values/rows-in-memory.ts";
 import { loaded, type Eventual } from "../session/deferred-plan.ts";
 import type { FrameSession } from "../session/frame-session.ts";
 import { isBuiltIn, linkText, planOfQuery, plansOfInputs, variablesOf } from "./session/link-text.ts";

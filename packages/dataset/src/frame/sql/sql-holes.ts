@@ -2,7 +2,7 @@ import type { Expression } from "../../plan/expression.ts";
 import type { SqlHole } from "../../plan/plan-node.ts";
 import { literalOf, toExpression } from "../columns/column-handle.ts";
 import { findPlan } from "../frame-plan.ts";
-import { typedArrayType } from "../rows/typed-arrays.ts";
+import { typedArrayType } from "../../values/typed-arrays.ts";
 
 /** An SQL text, cut at the frames and values that the program inserts. */
 export interface SqlText {

@@ -1,7 +1,7 @@
 import type { TableVersion } from "../../base/table-reads.ts";
 import type { SaveMode } from "../../files/save-mode.ts";
 import type { Field, Schema } from "../../plan/data-type.ts";
-import type { Row } from "../columns/column-types.ts";
+import type { Row } from "../../values/row.ts";
 import type { Column } from "../columns/column.ts";
 import type { WriteJob } from "./table-sink.ts";
 import type { OpenTable, OpenTableOptions, ScanRequest } from "./table-source.ts";

@@ -1,4 +1,4 @@
-import type { Decimal, Timestamp } from "../rows/values.ts";
+import type { Decimal, Timestamp } from "../../values/values.ts";
 
 /**
  * A condition that the rows of a query meet. It has no negation, so a source may treat any part that it cannot evaluate as true.

@@ -1,6 +1,6 @@
 import type { SaveMode } from "../../files/save-mode.ts";
 import type { Schema } from "../../plan/data-type.ts";
-import type { Row } from "../columns/column-types.ts";
+import type { Row } from "../../values/row.ts";
 import type { Secrets, TableTask, TaskCode } from "./task-code.ts";
 import type { TableVersion } from "../../base/table-reads.ts";
 import type { FrameSource } from "../session/frame-source.ts";

@@ -1,5 +1,5 @@
 import type { DataType } from "../../plan/data-type.ts";
-import { timestamp, type Decimal, type Timestamp } from "../rows/values.ts";
+import { timestamp, type Decimal, type Timestamp } from "../../values/values.ts";
 import type { FilterOperator, FilterValue, TableFilter } from "./table-filter.ts";
 
 /** A value in a form that `<` orders as the engine does. */

@@ -3,7 +3,7 @@ import type { QueryScope } from "../../base/query-scope.ts";
 import type { DataType, Schema } from "../../plan/data-type.ts";
 import { parseExpression } from "../../plan/parse/parse-expression.ts";
 import type { Resolved } from "../../plan/resolved-plan.ts";
-import { rowsInMemory } from "../rows/rows-in-memory.ts";
+import { rowsInMemory } from "../../values/rows-in-memory.ts";
 import type { FrameSession } from "../session/frame-session.ts";
 import type { PendingWrite } from "./table-sink.ts";
 

@@ -1,6 +1,6 @@
 import { DatasetError } from "../../base/dataset-error.ts";
 import { shorten } from "../../base/shorten.ts";
-import type { Decimal } from "../../frame/rows/values.ts";
+import type { Decimal } from "../../values/values.ts";
 import type { EdgePart } from "../edge-part.ts";
 import { unpackColumn } from "../packed-column.ts";
 

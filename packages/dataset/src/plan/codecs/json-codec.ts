@@ -1,4 +1,4 @@
-// The JSON of each scalar type, as SQL, for files and for functions. `frame/rows/json-scalars.ts` has the table for JavaScript.
+// The JSON of each scalar type, as SQL, for files and for functions. `values/json-scalars.ts` has the table for JavaScript.
 import { warnOnce } from "@tutti/stdx";
 import {
   decimalPrecisionMax,

@@ -1,6 +1,6 @@
 import { checkParquetOptions } from "../../context-handle.ts";
 import type { ParquetOptions } from "../../context.ts";
-import type { Timestamp } from "../../frame/rows/values.ts";
+import type { Timestamp } from "../../values/values.ts";
 import type { FrameSource } from "../../frame/session/frame-source.ts";
 import type { Rdd } from "../../rdd/rdd.ts";
 

@@ -1,4 +1,4 @@
-import { createTimestamp, dateOfDays } from "../../frame/rows/values.ts";
+import { createTimestamp, dateOfDays } from "../../values/values.ts";
 import type { FilterOperator, FilterValue, TableFilter } from "../../frame/tables/table-filter.ts";
 import type { DataType, Field, Schema } from "../../plan/data-type.ts";
 import type { Resolved } from "../../plan/resolved-plan.ts";

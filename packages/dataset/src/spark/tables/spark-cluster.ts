@@ -1,6 +1,6 @@
 import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
-import type { Row } from "../../frame/columns/column-types.ts";
+import type { Row } from "../../values/row.ts";
 import type { SparkCluster, SparkDataSource, SparkScan, SparkTable } from "../../frame/tables/spark-table.ts";
 import { storeError, type NamedStore } from "../../frame/tables/store-error.ts";
 import { filesOf } from "../javascript/cluster-files.ts";

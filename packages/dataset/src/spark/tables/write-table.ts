@@ -2,7 +2,7 @@ import { retryLostOutputs } from "../../base/retry-lost-outputs.ts";
 import { sessionOf } from "../../frame/data-frame-handle.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
 import { planOf } from "../../frame/frame-plan.ts";
-import { rowsInMemory } from "../../frame/rows/rows-in-memory.ts";
+import { rowsInMemory } from "../../values/rows-in-memory.ts";
 import {
   transferOptionsOf,
   type QueryRun,

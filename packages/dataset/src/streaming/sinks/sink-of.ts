@@ -3,7 +3,7 @@ import { callUser } from "../../base/context-warnings.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { Shape } from "../../frame/columns/column-types.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
-import { outputJson } from "../../frame/rows/json-rows.ts";
+import { outputJson } from "../../values/json-rows.ts";
 import { shorten } from "../../base/shorten.ts";
 import type { BatchWriter, DirectoryTarget, RowWriter } from "../../frame/streams/stream-target.ts";
 import type { Schema } from "../../plan/data-type.ts";

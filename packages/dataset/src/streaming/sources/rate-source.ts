@@ -1,4 +1,4 @@
-import { timestamp } from "../../frame/rows/values.ts";
+import { timestamp } from "../../values/values.ts";
 import type { StreamSource } from "../../frame/streams/stream-source.ts";
 
 interface RateOffset {

@@ -13,7 +13,7 @@ import type { DataFrame } from "../../frame/data-frame.ts";
 import { planOf } from "../../frame/frame-plan.ts";
 import { createFrameReader } from "../../frame/io/frame-reader-handle.ts";
 import type { CsvReadOptions } from "../../frame/io/frame-reader.ts";
-import { rowsInMemory } from "../../frame/rows/rows-in-memory.ts";
+import { rowsInMemory } from "../../values/rows-in-memory.ts";
 import type { FrameSession } from "../../frame/session/frame-session.ts";
 import { allowingNull, intType, typeText, type Schema } from "../../plan/data-type.ts";
 import type { PlanNode, ScanNode } from "../../plan/plan-node.ts";

@@ -7,8 +7,8 @@ import {
   createDecimal,
   type Interval,
   createInterval,
-} from "../../frame/rows/values.ts";
-import type { RowsInMemory } from "../../frame/session/frame-engine.ts";
+} from "../../values/values.ts";
+import type { RowsInMemory } from "../../values/rows-in-memory.ts";
 import { type DataType, type Schema, partTypesOf } from "../../plan/data-type.ts";
 
 /** Converts the values of a type to JSON and back, without loss. Checkpoints contain this form, so it must stay. */

@@ -1,7 +1,7 @@
 import path from "node:path";
 import { expect, test } from "vitest";
 import { connectEngine } from "../../../src/duckdb/connection/engine-instance.ts";
-import { timestamp } from "../../../src/frame/rows/values.ts";
+import { timestamp } from "../../../src/values/values.ts";
 import { sqlText } from "../../../src/plan/functions/sql-type.ts";
 import { openWithFolder } from "../../open-with-folder.ts";
 import { planParquetRanges } from "../../../src/duckdb/scan/parquet-rows.ts";

@@ -1,7 +1,7 @@
 import { scaled } from "@tutti/testkit";
 import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
-import { createDecimal } from "../../../src/frame/rows/values.ts";
+import { createDecimal } from "../../../src/values/values.ts";
 import { avg, createContext, expr, struct, t } from "../../../src/index.ts";
 
 const tutti = createContext();

@@ -1,7 +1,7 @@
 import { createPrng } from "@tutti/stdx";
 import { afterAll, expect, test } from "vitest";
 import { avg, corr, createContext, decimal, kurtosis, stddev, stddevPop, struct, sum, t } from "../../../src/index.ts";
-import { createDecimal } from "../../../src/frame/rows/values.ts";
+import { createDecimal } from "../../../src/values/values.ts";
 
 const tutti = createContext();
 afterAll(() => tutti.close());

@@ -8,7 +8,7 @@ import { DuckDbEngine } from "../../../src/duckdb/duckdb-engine.ts";
 import { createFrame } from "../../../src/frame/data-frame-handle.ts";
 import { createFrameSession, type FrameSession } from "../../../src/frame/session/frame-session.ts";
 import { planOf } from "../../../src/frame/frame-plan.ts";
-import { rowsInMemory } from "../../../src/frame/rows/rows-in-memory.ts";
+import { rowsInMemory } from "../../../src/values/rows-in-memory.ts";
 import type { DataFrame, Row } from "../../../src/index.ts";
 import { objectBuilder } from "../../../src/base/object-builder.ts";
 import { QueryScope } from "../../../src/base/query-scope.ts";

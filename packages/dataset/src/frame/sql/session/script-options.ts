@@ -1,4 +1,4 @@
-import type { Row } from "../../columns/column-types.ts";
+import type { Row } from "../../../values/row.ts";
 import type { DataFrame, QueryOptions } from "../../data-frame.ts";
 
 /** A statement of a script. */

@@ -3,7 +3,7 @@ import type { Command, CommandOf } from "../../../plan/parse/commands/command-tr
 import { timeZoneKey } from "../../../plan/parse/commands/parse-session.ts";
 import { sparkTypeText } from "../../../plan/parse/parse-type.ts";
 import type { PlanNode } from "../../../plan/plan-node.ts";
-import { rowsInMemory } from "../../rows/rows-in-memory.ts";
+import { rowsInMemory } from "../../../values/rows-in-memory.ts";
 import { deferredNode, loaded } from "../../session/deferred-plan.ts";
 import type { View } from "../../session/frame-host.ts";
 import type { FrameSession } from "../../session/frame-session.ts";

@@ -11,7 +11,7 @@ import { bindValue } from "../../../plan/sql/bind-query.ts";
 import { project } from "../../../plan/sql/resolved-expressions.ts";
 import type { SessionNames } from "../../../plan/sql/session-names.ts";
 import { literalOf } from "../../columns/column-handle.ts";
-import type { Timestamp } from "../../rows/values.ts";
+import type { Timestamp } from "../../../values/values.ts";
 import { isLoad, type Eventual } from "../../session/deferred-plan.ts";
 import type { FrameSession } from "../../session/frame-session.ts";
 import type { ParsedText } from "../spark-sql-text.ts";

@@ -1,8 +1,8 @@
 import type { TaskContext } from "@tutti/runtime";
 import { assert } from "@tutti/stdx";
-import type { Row } from "../../../frame/columns/column-types.ts";
-import { sizerOf } from "../../../frame/computed/value-bytes.ts";
-import { rowsInMemory } from "../../../frame/rows/rows-in-memory.ts";
+import type { Row } from "../../../values/row.ts";
+import { sizerOf } from "../../../values/value-bytes.ts";
+import { rowsInMemory } from "../../../values/rows-in-memory.ts";
 import type { ColumnBatch } from "../../../plan/column-batch.ts";
 import type { FrameOutput, FrameSink } from "../../../rdd/frame-sink.ts";
 

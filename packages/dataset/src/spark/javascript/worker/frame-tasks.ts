@@ -1,7 +1,7 @@
 import type { TaskContext, TaskOutput } from "@tutti/runtime";
 import { objectBuilder } from "../../../base/object-builder.ts";
 import { QueryScope } from "../../../base/query-scope.ts";
-import type { Row } from "../../../frame/columns/column-types.ts";
+import type { Row } from "../../../values/row.ts";
 import { callJsFunction } from "../../../frame/computed/call-js-function.ts";
 import type { AsyncStep } from "../../../frame/computed/map-async.ts";
 import { runAsyncStep } from "../../../frame/computed/run-async-step.ts";

@@ -12,7 +12,7 @@ import {
 import { deserialize, serialize } from "node:v8";
 import { DatasetError } from "../../../base/dataset-error.ts";
 import { withLocator } from "../../../files/location.ts";
-import { registerValueClasses } from "../../../frame/rows/values.ts";
+import { registerValueClasses } from "../../../values/values.ts";
 import { registerMlTools } from "../../../ml/data/task-tools.ts";
 import type { ColumnBatch } from "../../../plan/column-batch.ts";
 import type { Schema } from "../../../plan/data-type.ts";

@@ -1,5 +1,5 @@
-import { arrowValues } from "../../../frame/formats/arrow/arrow-values.ts";
-import { arrowLayout, childTypes, type ArrowLayout } from "../../../frame/rows/arrow-layout.ts";
+import { arrowValues } from "../../../formats/arrow/arrow-values.ts";
+import { arrowLayout, childTypes, type ArrowLayout } from "../../../values/arrow-layout.ts";
 import type { ColumnBatch } from "../../../plan/column-batch.ts";
 import type { DataType, Schema, TypeKind } from "../../../plan/data-type.ts";
 import { blockHead, blockHeadBytes, typedSlice } from "../protocol.ts";

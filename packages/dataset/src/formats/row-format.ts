@@ -1,0 +1,111 @@
+import { warnOnce } from "@tutti/stdx";
+import type { FileReader } from "../files/file-access.ts";
+import type { ColumnBatch } from "../plan/column-batch.ts";
+import { boundedDecimal, decimalPrecisionMax, stringType, type DataType, type Schema } from "../plan/data-type.ts";
+import type { ScanNode } from "../plan/plan-node.ts";
+import { createDecimal, createTimestamp, type Decimal } from "../values/values.ts";
+
+/** A format that JavaScript decodes and encodes, because the engine lacks it. */
+export interface RowFormat {
+  /** Finds the columns of a file. The caller adds the file's name to errors. */
+  readonly open: (file: FormatFile, options: ScanNode["options"], declared?: Schema) => Promise<OpenedRows>;
+  /** Returns the content of a file. */
+  readonly write: (rows: WrittenRows, options: FormatWriteOptions) => AsyncIterable<Uint8Array>;
+}
+
+/** The options of a write that these formats use. */
+interface FormatWriteOptions {
+  readonly compression?: "none" | "snappy" | "gzip" | "zstd";
+  readonly header?: boolean;
+  readonly sheet?: string;
+}
+
+export interface FormatFile {
+  readonly name: string;
+  readonly bytes: number;
+  /** The caller closes it. */
+  readonly reader: FileReader;
+  readonly signal: AbortSignal | undefined;
+}
+
+export interface OpenedRows {
+  readonly schema: Schema;
+  /** Reads the rows of the same file in batches. Those of Excel have strings in the spelling of CSV. */
+  readonly read: (file: FormatFile) => AsyncIterable<readonly object[]>;
+  /** Set if Spark wrote the file in its legacy calendar. */
+  readonly legacyZone?: string | undefined;
+  /** The number that a sheet shows for each row. */
+  readonly lines?: Uint32Array;
+}
+
+export interface WrittenRows {
+  readonly schema: Schema;
+  readonly rowCount: number;
+  /** The length of the longest value of each column. Only for Excel. */
+  readonly lengths: readonly number[];
+  /** The rows. For Excel, their values are strings in the spelling of CSV. */
+  readonly batches: AsyncIterable<ColumnBatch>;
+}
+
+/** Converts a count to the next larger unit, with a warning if that changes it. */
+export function truncated(count: bigint, column: string, what: string): bigint {
+  const rest = ((count % 1000n) + 1000n) % 1000n;
+  if (rest !== 0n) warnOnce("TUTTI_CHANGED_DATA", `column ${JSON.stringify(column)}: ${what}`);
+  return (count - rest) / 1000n;
+}
+
+export function microsOfNanos(nanos: bigint, column: string): bigint {
+  return truncated(nanos, column, "nanoseconds are truncated to microseconds");
+}
+
+/** Frames have no type for a time of day, so it is a string such as `08:30:00.5`. It may be negative, or exceed 24 hours. */
+export function timeOfDay(micros: bigint): string {
+  if (micros < 0n) return `-${timeOfDay(-micros)}`;
+  const hour = 3_600_000_000n;
+  return String(micros / hour).padStart(2, "0") + String(createTimestamp(micros % hour)).slice(13, -1);
+}
+
+/** Returns the type and the values of a stored decimal. One of more than 38 digits is a string, which keeps them. */
+export function decimalColumn(
+  precision: number,
+  scale: number,
+): { readonly type: DataType; readonly valueOf: (unscaled: bigint) => unknown } {
+  const [zeros, fraction] = [Math.max(0, -scale), Math.max(0, scale)];
+  const digits = Math.max(precision + zeros, fraction);
+  const valueOf = (unscaled: bigint): Decimal =>
+    createDecimal(zeros === 0 ? unscaled : unscaled * 10n ** BigInt(zeros), fraction);
+  return digits > decimalPrecisionMax
+    ? { type: stringType, valueOf: (unscaled) => String(valueOf(unscaled)) }
+    : { type: boundedDecimal(digits, fraction), valueOf };
+}
+
+const batchBytesMax = 1024 * 1024;
+
+/** Groups items into batches of about 1 MiB, so that large values do not fill the heap. */
+export function* inBatches<T>(
+  count: number,
+  itemAt: (index: number) => T,
+  bytesOf: (item: T) => number,
+): Generator<T[]> {
+  for (let index = 0; index < count;) {
+    const batch: T[] = [];
+    for (let bytes = 0; index < count && bytes < batchBytesMax; index += 1) {
+      const item = itemAt(index);
+      batch.push(item);
+      bytes += bytesOf(item);
+    }
+    yield batch;
+  }
+}
+
+/** Returns a function that builds a struct. Copying a template takes a fifth of the time of `Object.fromEntries`. */
+export function structReader<Source>(
+  fields: readonly { readonly name: string; readonly read: (source: Source) => unknown }[],
+): (source: Source) => object {
+  const template = Object.fromEntries<unknown>(fields.map(({ name }) => [name, null]));
+  return (source) => {
+    const struct = { ...template };
+    for (const { name, read } of fields) struct[name] = read(source);
+    return struct;
+  };
+}

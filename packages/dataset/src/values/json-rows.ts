@@ -1,0 +1,70 @@
+import { warnOnce } from "@tutti/stdx";
+import type { Schema } from "../plan/data-type.ts";
+import { jsonScalars, type JsonStyle } from "./json-scalars.ts";
+import { mapScalars, unchanged, type Convert } from "./map-scalars.ts";
+import { scalarKindOf } from "./values.ts";
+
+const asNull = (): string => "null";
+
+/**
+ * Converts a value to JSON. bigints keep all digits, bytes are base64, and maps are objects. Values without a JSON form
+ * are null.
+ */
+export function jsonText(value: unknown): string {
+  return encode(value, { special: asNull });
+}
+
+/** Like {@link jsonText}, for the output of a sink. Warns of the numbers that are lost. */
+export function outputJson(value: unknown): string {
+  return encode(value, { special: warnOfNull });
+}
+
+function warnOfNull(): string {
+  warnOnce(
+    "TUTTI_CHANGED_DATA",
+    "NaN or infinity is written as null, because JSON lacks it; to keep it, cast the column to a string",
+  );
+  return "null";
+}
+
+/** Converts a value of a row to JSON, with all digits of bigints and with bytes in base64. `special` spells NaN and the infinities. */
+export function jsonTextWith(value: unknown, special: (number: number) => string): string {
+  return encode(value, { special, negativeZero: "0" });
+}
+
+/** Converts a value to one that `JSON.stringify` keeps. It is what {@link jsonText} writes, but a bigint beyond 2^53 is a string. */
+export function jsonValue(value: unknown): unknown {
+  return JSON.parse(encode(value, { special: asNull, quotesLongs: true }));
+}
+
+function encode(value: unknown, style: JsonStyle): string {
+  if (value === null || value === undefined) return "null";
+  const kind = scalarKindOf(value);
+  if (kind !== undefined) return jsonScalars[kind].encode(value as never, style);
+  if (Array.isArray(value)) return `[${value.map((one) => encode(one, style)).join(",")}]`;
+  if (value instanceof Map)
+    return encode(Object.fromEntries(Array.from(value, ([key, one]) => [keyText(key), one as unknown])), style);
+  if (typeof (value as { readonly toJSON?: unknown }).toJSON === "function") return JSON.stringify(value);
+  return `{${Object.entries(value)
+    .map(([name, one]) => `${JSON.stringify(name)}:${encode(one, style)}`)
+    .join(",")}}`;
+}
+
+/** Names a key of a map by its JSON form, so that different keys stay different. */
+function keyText(key: unknown): string {
+  if (typeof key === "string" || typeof key === "number" || typeof key === "bigint") return String(key);
+  const plain = jsonValue(key);
+  return typeof plain === "string" ? plain : jsonText(key);
+}
+
+/** Returns a function that replaces each `timestamp_ntz` in a row by its ISO text. */
+export function localTimestampsAsText(fields: Schema): Convert {
+  return mapScalars(
+    { kind: "struct", fields },
+    { scalar: ({ kind }) => (kind === "timestampNtz" ? withoutZone : unchanged) },
+  );
+}
+
+export function withoutZone(timestamp: unknown): string {
+  return (jsonValue(timestamp) as string).replace(/Z$/, "");
+}

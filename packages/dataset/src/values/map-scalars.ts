@@ -1,0 +1,43 @@
+import { fieldValue } from "../base/field-value.ts";
+import { fieldsOf, isMoment, isNumeric, partTypesOf, type DataType } from "../plan/data-type.ts";
+import { createTimestamp, dateOfDays, orNull, plainDate, safeNumber } from "./values.ts";
+
+export type Convert = (value: unknown) => unknown;
+
+export const unchanged: Convert = (value) => value;
+
+interface Conversions {
+  readonly scalar: (type: DataType) => Convert;
+  /** Converts a nested value of another library to an array, to pairs or to an object. */
+  readonly open?: Readonly<Record<"array" | "map" | "struct", (value: never) => unknown>>;
+  /** The reverse of `open`. Default: pairs become a `Map`. */
+  readonly close?: Conversions["open"];
+}
+
+/** Returns a function that converts the scalars of a value at any depth. NULL stays. */
+export function mapScalars(type: DataType, conversions: Conversions): Convert {
+  const { kind } = type;
+  const { scalar, open, close } = conversions;
+  if (kind !== "array" && kind !== "map" && kind !== "struct")
+    return scalar(type) === unchanged ? unchanged : orNull(scalar(type));
+  const parts = partTypesOf(type).map((part) => mapScalars(part, conversions));
+  if ((open ?? close) === undefined && parts.every((part) => part === unchanged)) return unchanged;
+  const [first = unchanged, second = unchanged] = parts;
+  const rebuild = {
+    array: (list: readonly unknown[]) => list.map((one) => first(one)),
+    map: (pairs: Iterable<[unknown, unknown]>) => Array.from(pairs, ([key, one]) => [first(key), second(one)]),
+    struct: (object: Readonly<Record<string, unknown>>) =>
+      Object.fromEntries(fieldsOf(type).map(({ name }, index) => [name, parts[index]?.(fieldValue(object, name))])),
+  }[kind];
+  const before = open?.[kind] ?? unchanged;
+  const after = close?.[kind] ?? (kind === "map" ? (pairs: [unknown, unknown][]) => new Map(pairs) : unchanged);
+  return orNull((value) => after(rebuild(before(value as never) as never) as never));
+}
+
+/** Returns the conversion of the number in which the engine and Arrow store a value. undefined: the type has another layout. */
+export function fromStoredNumber(type: DataType, column: string): Convert | undefined {
+  if (type.kind === "date") return (type.plain === true ? plainDate : dateOfDays) as Convert;
+  if (isMoment(type)) return createTimestamp as Convert;
+  if (type.kind === "long" && type.asNumber === true) return (value) => safeNumber(value as bigint, column);
+  return isNumeric(type) && type.kind !== "decimal" ? unchanged : undefined;
+}
