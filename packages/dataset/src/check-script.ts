@@ -1,7 +1,7 @@
 import { DatasetError } from "./base/dataset-error.ts";
 import { optionChecker, type OptionChecker } from "./base/option-checker.ts";
 import { timeZoneOf } from "./engine-settings.ts";
-import { absoluteName } from "./files/commits/directory-tree.ts";
+import { absoluteName } from "./files/directory-tree.ts";
 import { checkReadOptions } from "./frame/io/frame-reader-handle.ts";
 import { declaredReadOptions, fileOptionsOf } from "./frame/sql/file-options.ts";
 import { isBuiltIn } from "./frame/sql/session/link-text.ts";

@@ -19,7 +19,7 @@ import type { WarningCode } from "./base/warning-code.ts";
 import { assembleContext } from "./context-handle.ts";
 import { openEmbeddedEngine, sharePinnedSlots } from "./embedded-engine.ts";
 import { engineSettings, type PartitionedPlans } from "./engine-settings.ts";
-import { absoluteName } from "./files/commits/directory-tree.ts";
+import { absoluteName } from "./files/directory-tree.ts";
 import { checkSqlDialect } from "./frame/session/create-frame-source.ts";
 import type { SqlDialect } from "./frame/session/frame-host.ts";
 import type { FrameSource } from "./frame/session/frame-source.ts";

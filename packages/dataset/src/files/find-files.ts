@@ -2,7 +2,7 @@ import path from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { inParallel, warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
-import { commitLogName, settleOutput } from "./commits/replace-partitions.ts";
+import { commitLogName, settleOutput } from "./commits/log/replace-partitions.ts";
 import type { FileAccess, FileVersion } from "./file-access.ts";
 import { findTableAbove } from "./find-table.ts";
 import { listOnce } from "./list-once.ts";
@@ -13,7 +13,7 @@ import { sinkLogName } from "./paths/sink-log.ts";
 import { isTableData } from "./paths/table-format.ts";
 import { pathIn, withListing } from "./with-listing.ts";
 import { withoutAliases } from "./without-aliases.ts";
-import { findUncommitted, identifyWrites } from "./write-markers.ts";
+import { findUncommitted, identifyWrites } from "./commits/write-markers.ts";
 
 /** A file to read, with its status when it was found. */
 export interface FoundFile extends FileVersion {

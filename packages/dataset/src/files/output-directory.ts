@@ -4,7 +4,7 @@ import { reportingAbort, throwIfAborted } from "../base/aborted.ts";
 import { attemptName } from "./attempt-name.ts";
 import { checkOutput } from "./find-table.ts";
 import { entryName, locate, type Location } from "./location.ts";
-import type { OutputPart } from "./output-committer.ts";
+import type { OutputPart } from "./commits/output-committer.ts";
 import { cleanUp } from "./publish/clean-up.ts";
 import { openWriter } from "./read-file.ts";
 import type { SaveMode } from "./save-mode.ts";

@@ -1,6 +1,6 @@
 import path from "node:path";
 import type { QueryScope } from "../base/query-scope.ts";
-import { outputExists, publishByRename } from "./commit-by-rename.ts";
+import { outputExists, publishByRename } from "./commits/rename/commit-by-rename.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import { openFragmentDirectory } from "./fragment-directory.ts";
 import { locate } from "./location.ts";

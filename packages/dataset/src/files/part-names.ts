@@ -1,5 +1,5 @@
 import path from "node:path";
-import type { OutputPart } from "./output-committer.ts";
+import type { OutputPart } from "./commits/output-committer.ts";
 import type { FilePlace } from "./publish/publish-steps.ts";
 
 /** Returns where the files of a part go, relative to the output. */

@@ -1,7 +1,7 @@
 import { createReadStream } from "node:fs";
 import { addAbortSignal } from "node:stream";
 import { exitCodes } from "@tutti/stdx/server";
-import { statusOf } from "../files/commits/directory-tree.ts";
+import { statusOf } from "../files/directory-tree.ts";
 import { checkSqlScript } from "../check-script.ts";
 import { createContext } from "../context.ts";
 import type { FrameSource } from "../frame/session/frame-source.ts";

@@ -1,5 +1,5 @@
 import { DatasetError, hasFlag } from "../base/dataset-error.ts";
-import { statusOf } from "../files/commits/directory-tree.ts";
+import { statusOf } from "../files/directory-tree.ts";
 import type { DataFrame } from "../frame/data-frame.ts";
 import type { FrameSource } from "../frame/session/frame-source.ts";
 import type { SqlScriptOptions } from "../frame/sql/session/script-options.ts";

@@ -1,9 +1,9 @@
 import { randomUUID } from "node:crypto";
 import { inParallel } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
-import { absoluteName, findPartitions, isWithin, relativeName, statusOf } from "../files/commits/directory-tree.ts";
-import type { FileStep } from "../files/commits/file-steps.ts";
-import { stepsOfWrite } from "../files/commits/staged-output.ts";
+import { absoluteName, findPartitions, isWithin, relativeName, statusOf } from "../files/directory-tree.ts";
+import type { FileStep } from "../files/commits/log/file-steps.ts";
+import { stepsOfWrite } from "../files/commits/log/staged-output.ts";
 import { deltaPathOf } from "../frame/sql/spark-sql-inputs.ts";
 import { checkDistinct } from "../plan/column-names.ts";
 import type { Alteration, CommandOf, Name, PartitionSpec, Properties } from "../plan/parse/commands/command-tree.ts";

@@ -1,6 +1,6 @@
 import { DatasetError } from "../base/dataset-error.ts";
 import type { QueryScope } from "../base/query-scope.ts";
-import { absoluteName } from "../files/commits/directory-tree.ts";
+import { absoluteName } from "../files/directory-tree.ts";
 import type { DataFrame, QueryOptions } from "../frame/data-frame.ts";
 import { rowsInMemory } from "../values/rows-in-memory.ts";
 import type { FrameSource } from "../frame/session/frame-source.ts";

@@ -1,6 +1,6 @@
 // The results of `SHOW` and `DESCRIBE`.
 import { DatasetError } from "../base/dataset-error.ts";
-import { absoluteName } from "../files/commits/directory-tree.ts";
+import { absoluteName } from "../files/directory-tree.ts";
 import { describedColumns, listOf, resultOf, type ResultRow } from "../frame/sql/session/results.ts";
 import { deltaPathOf } from "../frame/sql/spark-sql-inputs.ts";
 import type { ColumnDefinition, CommandOf, Name, Properties } from "../plan/parse/commands/command-tree.ts";

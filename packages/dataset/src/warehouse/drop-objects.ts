@@ -1,7 +1,7 @@
 import { inParallel, warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
-import { isWithin, treeOf, type DirectoryTree } from "../files/commits/directory-tree.ts";
-import { removalOf, stagingName } from "../files/commits/file-steps.ts";
+import { isWithin, treeOf, type DirectoryTree } from "../files/directory-tree.ts";
+import { removalOf, stagingName } from "../files/commits/log/file-steps.ts";
 import type { CommandOf } from "../plan/parse/commands/command-tree.ts";
 import { objectKeyOf, type StoredTable } from "./catalog-objects.ts";
 import { directoryOfPartition } from "./partitions.ts";

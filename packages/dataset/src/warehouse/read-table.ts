@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { inParallel, warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import { QueryScope } from "../base/query-scope.ts";
-import { listDataFiles, withoutUncommitted } from "../files/commits/directory-tree.ts";
+import { listDataFiles, withoutUncommitted } from "../files/directory-tree.ts";
 import { prunePartitions } from "../frame/tables/hive-partitions.ts";
 import { planOfSource } from "../frame/tables/source-scan.ts";
 import type { FileScan, OpenTable, ScanRequest, TableFile } from "../frame/tables/table-source.ts";

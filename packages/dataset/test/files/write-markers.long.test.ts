@@ -1,7 +1,7 @@
 import { cp, readdir, rename } from "node:fs/promises";
 import { expect, test } from "vitest";
 import { DatasetError } from "../../src/base/dataset-error.ts";
-import { identifyWrites } from "../../src/files/write-markers.ts";
+import { identifyWrites } from "../../src/files/commits/write-markers.ts";
 import { findFiles } from "../../src/files/find-files.ts";
 import { openWithFolder } from "../open-with-folder.ts";
 import { stubS3 } from "./s3/stub-s3.ts";

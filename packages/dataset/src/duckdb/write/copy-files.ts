@@ -1,7 +1,7 @@
 import path from "node:path";
 import { openFragmentDirectory } from "../../files/fragment-directory.ts";
 import { entryName, isRemote, plainName } from "../../files/location.ts";
-import type { OutputPart } from "../../files/output-committer.ts";
+import type { OutputPart } from "../../files/commits/output-committer.ts";
 import { localFiles } from "../../files/local-files.ts";
 import { formatPartitionName, parsePartitionName } from "../../files/paths/partition-name.ts";
 import { copyFile } from "../../files/copy-file.ts";

@@ -13,7 +13,7 @@ import { namingFailures } from "../unreachable.ts";
 import { writeIf } from "./conditional-write.ts";
 import { splitName, type Copy, type ObjectService, type PageRequest, type Signal } from "./object-service.ts";
 import { createObjectWriter } from "./object-writer.ts";
-import { findClaim, isClaim, isPending, type OutputState } from "./output-claim.ts";
+import { findClaim, isClaim, isPending, type OutputState } from "../commits/claim/output-claim.ts";
 import { isDenied } from "./store-failure.ts";
 import { withBody } from "./store-request.ts";
 

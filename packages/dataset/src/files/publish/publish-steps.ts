@@ -3,7 +3,7 @@
 import path from "node:path";
 import { inParallel } from "@tutti/stdx";
 import type { FileAccess } from "../file-access.ts";
-import type { OutputPart } from "../output-committer.ts";
+import type { OutputPart } from "../commits/output-committer.ts";
 import { placesOf } from "../part-names.ts";
 import { joinPath } from "../paths/join-path.ts";
 import { ancestorsOf, childOf } from "../paths/listing.ts";

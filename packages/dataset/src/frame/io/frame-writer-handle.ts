@@ -7,7 +7,7 @@ import { routeWarnings } from "../../base/context-warnings.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { optionChecker, type OptionChecker } from "../../base/option-checker.ts";
 import { shorten } from "../../base/shorten.ts";
-import { replacePartitions } from "../../files/commits/replace-partitions.ts";
+import { replacePartitions } from "../../files/commits/log/replace-partitions.ts";
 import type { SaveMode } from "../../files/save-mode.ts";
 import { streamOfFile } from "../../files/spool.ts";
 import { createEncoder } from "../../formats/text/text-encoder.ts";

@@ -1,5 +1,5 @@
 import type { QueryScope } from "../../base/query-scope.ts";
-import type { OutputCommitter } from "../../files/output-committer.ts";
+import type { OutputCommitter } from "../../files/commits/output-committer.ts";
 import type { SaveMode } from "../../files/save-mode.ts";
 import type { ColumnBatch } from "../../plan/column-batch.ts";
 import type { Schema } from "../../plan/data-type.ts";

@@ -1,5 +1,5 @@
 import { DatasetError, type DatasetErrorCode } from "../../base/dataset-error.ts";
-import { commitByRename } from "../../files/commit-by-rename.ts";
+import { commitByRename } from "../../files/commits/rename/commit-by-rename.ts";
 import type { FileAccess, FileStatus } from "../../files/file-access.ts";
 import { fileChanged } from "../../files/file-version.ts";
 import type { Locator } from "../../files/location.ts";

@@ -2,7 +2,7 @@ import { expect, test, vi } from "vitest";
 import { azureService } from "../../../src/files/azure/azure-service.ts";
 import { findAzureSettings } from "../../../src/files/azure/azure-settings.ts";
 import { createObjectStore } from "../../../src/files/buckets/object-store.ts";
-import { claimOutput } from "../../../src/files/buckets/output-claim.ts";
+import { claimOutput } from "../../../src/files/commits/claim/output-claim.ts";
 import { scriptStore } from "../buckets/script-store.ts";
 import type { Reply } from "../buckets/serve-replies.ts";
 

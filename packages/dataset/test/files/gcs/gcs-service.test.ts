@@ -1,7 +1,7 @@
 import { text } from "node:stream/consumers";
 import { expect, test, vi } from "vitest";
 import { createObjectStore } from "../../../src/files/buckets/object-store.ts";
-import { claimOutput } from "../../../src/files/buckets/output-claim.ts";
+import { claimOutput } from "../../../src/files/commits/claim/output-claim.ts";
 import { gcsService } from "../../../src/files/gcs/gcs-service.ts";
 import { scriptStore } from "../buckets/script-store.ts";
 import type { Reply } from "../buckets/serve-replies.ts";

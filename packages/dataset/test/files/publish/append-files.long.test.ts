@@ -3,7 +3,7 @@ import { cpSync, mkdirSync, readdirSync, renameSync, utimesSync, writeFileSync }
 import { expect, onTestFinished, test, vi } from "vitest";
 import { QueryScope } from "../../../src/base/query-scope.ts";
 import { localFiles } from "../../../src/files/local-files.ts";
-import { appendFiles } from "../../../src/files/publish/append-files.ts";
+import { appendFiles } from "../../../src/files/commits/rename/append-files.ts";
 import { hiddenName } from "../../../src/files/publish/publish-steps.ts";
 import { createContext } from "../../../src/index.ts";
 import { openWithFolder } from "../../open-with-folder.ts";

@@ -1,5 +1,5 @@
-import type { QueryScope } from "../base/query-scope.ts";
-import type { SaveMode } from "./save-mode.ts";
+import type { QueryScope } from "../../base/query-scope.ts";
+import type { SaveMode } from "../save-mode.ts";
 
 /**
  * The port that commits output directories on one kind of store. Readers see a whole output or nothing of it, also if a task

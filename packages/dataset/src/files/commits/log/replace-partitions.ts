@@ -1,12 +1,12 @@
 import path from "node:path";
-import { QueryScope } from "../../base/query-scope.ts";
-import { DatasetError } from "../../base/dataset-error.ts";
-import { entryName } from "../location.ts";
+import { QueryScope } from "../../../base/query-scope.ts";
+import { DatasetError } from "../../../base/dataset-error.ts";
+import { entryName } from "../../location.ts";
 import type { OutputCommitter } from "../output-committer.ts";
-import { ancestorsOf } from "../paths/listing.ts";
-import { existingSpelling } from "../paths/partition-name.ts";
+import { ancestorsOf } from "../../paths/listing.ts";
+import { existingSpelling } from "../../paths/partition-name.ts";
 import { CommitLog } from "./commit-log.ts";
-import { absoluteName, findPartitions, isWithin, listDataFiles, realName } from "./directory-tree.ts";
+import { absoluteName, findPartitions, isWithin, listDataFiles, realName } from "../../directory-tree.ts";
 import { directoriesOf, type FileStep } from "./file-steps.ts";
 import { commitStaged, stepsOfWrite } from "./staged-output.ts";
 

@@ -1,14 +1,14 @@
 import path from "node:path";
 import { inParallel } from "@tutti/stdx";
-import type { QueryScope } from "../../base/query-scope.ts";
-import type { FileAccess } from "../file-access.ts";
-import { localFiles } from "../local-files.ts";
-import { uniqueName } from "../part-names.ts";
-import { joinPath } from "../paths/join-path.ts";
-import { childOf } from "../paths/listing.ts";
-import { existingSpelling } from "../paths/partition-name.ts";
+import type { QueryScope } from "../../../base/query-scope.ts";
+import type { FileAccess } from "../../file-access.ts";
+import { localFiles } from "../../local-files.ts";
+import { uniqueName } from "../../part-names.ts";
+import { joinPath } from "../../paths/join-path.ts";
+import { childOf } from "../../paths/listing.ts";
+import { existingSpelling } from "../../paths/partition-name.ts";
 import { appendIdOf, appendMarkerPrefix } from "../write-markers.ts";
-import { cleanUp } from "./clean-up.ts";
+import { cleanUp } from "../../publish/clean-up.ts";
 import {
   directoriesTo,
   filesBelow,
@@ -17,7 +17,7 @@ import {
   moveFiles,
   successName,
   type FilePlace,
-} from "./publish-steps.ts";
+} from "../../publish/publish-steps.ts";
 
 /** An append that has been moving its files for this time counts as killed. If it is only slow, it fails. */
 const movingMsMax = 3_600_000;

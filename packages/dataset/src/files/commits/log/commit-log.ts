@@ -2,11 +2,11 @@ import { setTimeout as delay } from "node:timers/promises";
 import { createBackoff } from "@tutti/stdx";
 import { isDeepStrictEqual } from "node:util";
 import { randomUUID } from "node:crypto";
-import type { QueryScope } from "../../base/query-scope.ts";
-import { isCreationDenied } from "../creation-errors.ts";
-import { throwIfAborted } from "../../base/aborted.ts";
-import { DatasetError, hasFlag } from "../../base/dataset-error.ts";
-import { absoluteName, relativeName, removeName } from "./directory-tree.ts";
+import type { QueryScope } from "../../../base/query-scope.ts";
+import { isCreationDenied } from "../../creation-errors.ts";
+import { throwIfAborted } from "../../../base/aborted.ts";
+import { DatasetError, hasFlag } from "../../../base/dataset-error.ts";
+import { absoluteName, relativeName, removeName } from "../../directory-tree.ts";
 import { checkFeasible, mapNames, runSteps, type FileStep } from "./file-steps.ts";
 import { NumberedVersions } from "./numbered-versions.ts";
 

@@ -2,15 +2,15 @@ import { randomUUID } from "node:crypto";
 import { lstat } from "node:fs/promises";
 import path from "node:path";
 import { inParallel } from "@tutti/stdx";
-import { DatasetError, hasFlag } from "../base/dataset-error.ts";
-import type { QueryScope } from "../base/query-scope.ts";
-import { isAttemptName } from "./attempt-name.ts";
-import type { FileAccess } from "./file-access.ts";
-import { localFiles } from "./local-files.ts";
-import type { OutputCommitter } from "./output-committer.ts";
-import { joinPath } from "./paths/join-path.ts";
-import { appendFiles } from "./publish/append-files.ts";
-import { cleanUp } from "./publish/clean-up.ts";
+import { DatasetError, hasFlag } from "../../../base/dataset-error.ts";
+import type { QueryScope } from "../../../base/query-scope.ts";
+import { isAttemptName } from "../../attempt-name.ts";
+import type { FileAccess } from "../../file-access.ts";
+import { localFiles } from "../../local-files.ts";
+import type { OutputCommitter } from "../output-committer.ts";
+import { joinPath } from "../../paths/join-path.ts";
+import { appendFiles } from "./append-files.ts";
+import { cleanUp } from "../../publish/clean-up.ts";
 import {
   checkAccess,
   filesBelow,
@@ -21,8 +21,8 @@ import {
   successName,
   syncFiles,
   type FilePlace,
-} from "./publish/publish-steps.ts";
-import { writeMarkerPrefix } from "./write-markers.ts";
+} from "../../publish/publish-steps.ts";
+import { writeMarkerPrefix } from "../write-markers.ts";
 
 /** Commits output directories on stores that rename a directory in one step. */
 export function commitByRename(files: FileAccess): OutputCommitter {

@@ -1,13 +1,13 @@
 import path from "node:path";
 import { randomUUID } from "node:crypto";
 import { inParallel } from "@tutti/stdx";
-import { hasFlag } from "../../base/dataset-error.ts";
-import { entryName, locate } from "../location.ts";
+import { hasFlag } from "../../../base/dataset-error.ts";
+import { entryName, locate } from "../../location.ts";
 import type { OutputCommitter, PendingOutput } from "../output-committer.ts";
-import { uniqueName } from "../part-names.ts";
-import { isHidden } from "../paths/select-files.ts";
-import { stagedPlaces, successName, syncFiles } from "../publish/publish-steps.ts";
-import { entriesOf, removeName, treeOf } from "./directory-tree.ts";
+import { uniqueName } from "../../part-names.ts";
+import { isHidden } from "../../paths/select-files.ts";
+import { stagedPlaces, successName, syncFiles } from "../../publish/publish-steps.ts";
+import { entriesOf, removeName, treeOf } from "../../directory-tree.ts";
 import { despitePruning, removalOf, runSteps, stagingName, type FileStep } from "./file-steps.ts";
 
 /** Staged files of this age belong to a process that has ended. */

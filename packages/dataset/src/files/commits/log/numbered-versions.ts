@@ -1,9 +1,9 @@
 import { randomUUID } from "node:crypto";
-import { DatasetError } from "../../base/dataset-error.ts";
-import { entryName } from "../location.ts";
-import { readWhole } from "../read-file.ts";
-import { createDurably } from "../sync-files.ts";
-import { entriesOf, removeName, unlessMissing } from "./directory-tree.ts";
+import { DatasetError } from "../../../base/dataset-error.ts";
+import { entryName } from "../../location.ts";
+import { readWhole } from "../../read-file.ts";
+import { createDurably } from "../../sync-files.ts";
+import { entriesOf, removeName, unlessMissing } from "../../directory-tree.ts";
 
 const formatVersion = 1;
 /** The number of commits by which a writer may be overtaken, and still learn its outcome. */

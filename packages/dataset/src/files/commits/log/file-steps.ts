@@ -1,14 +1,14 @@
 import path from "node:path";
 import { randomUUID } from "node:crypto";
 import { inParallel } from "@tutti/stdx";
-import { copyFile } from "../copy-file.ts";
-import { entryName, isRemote, locate } from "../location.ts";
-import { joinPath } from "../paths/join-path.ts";
-import { checkSpellings } from "../publish/check-spellings.ts";
-import { cleanUp } from "../publish/clean-up.ts";
-import { checkAccess, mark } from "../publish/publish-steps.ts";
-import { syncDirectory } from "../sync-files.ts";
-import { removeName, statusOf, type DirectoryTree } from "./directory-tree.ts";
+import { copyFile } from "../../copy-file.ts";
+import { entryName, isRemote, locate } from "../../location.ts";
+import { joinPath } from "../../paths/join-path.ts";
+import { checkSpellings } from "../../publish/check-spellings.ts";
+import { cleanUp } from "../../publish/clean-up.ts";
+import { checkAccess, mark } from "../../publish/publish-steps.ts";
+import { syncDirectory } from "../../sync-files.ts";
+import { removeName, statusOf, type DirectoryTree } from "../../directory-tree.ts";
 
 /** The hidden directory of an output in which writes stage their files. */
 export const stagingName = ".tutti-staging";

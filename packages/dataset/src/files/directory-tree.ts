@@ -1,13 +1,13 @@
 import path from "node:path";
 import { inParallel } from "@tutti/stdx";
-import { throwIfAborted } from "../../base/aborted.ts";
-import { DatasetError } from "../../base/dataset-error.ts";
-import type { FileEntry, FileStatus } from "../file-access.ts";
-import { localFiles } from "../local-files.ts";
-import { entryName, isRemote, locate, plainName, withMainScheme } from "../location.ts";
-import { parsePartitionName } from "../paths/partition-name.ts";
-import { isHidden } from "../paths/select-files.ts";
-import { findUncommitted } from "../write-markers.ts";
+import { throwIfAborted } from "../base/aborted.ts";
+import { DatasetError } from "../base/dataset-error.ts";
+import type { FileEntry, FileStatus } from "./file-access.ts";
+import { localFiles } from "./local-files.ts";
+import { entryName, isRemote, locate, plainName, withMainScheme } from "./location.ts";
+import { parsePartitionName } from "./paths/partition-name.ts";
+import { isHidden } from "./paths/select-files.ts";
+import { findUncommitted } from "./commits/write-markers.ts";
 
 /** Returns the one spelling of a name. A relative name starts at `base`. */
 export function absoluteName(name: string, base: string = process.cwd()): string {

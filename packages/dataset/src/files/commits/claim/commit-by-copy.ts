@@ -1,16 +1,16 @@
 import { randomUUID } from "node:crypto";
 import { createBackoff, warnOnce } from "@tutti/stdx";
-import { throwIfAborted } from "../../base/aborted.ts";
-import type { QueryScope } from "../../base/query-scope.ts";
-import { DatasetError } from "../../base/dataset-error.ts";
-import { lookAtOutput } from "../look-at-output.ts";
+import { throwIfAborted } from "../../../base/aborted.ts";
+import type { QueryScope } from "../../../base/query-scope.ts";
+import { DatasetError } from "../../../base/dataset-error.ts";
+import { lookAtOutput } from "../../look-at-output.ts";
 import type { OutputCommitter, OutputPart } from "../output-committer.ts";
-import { placesOf, uniqueName } from "../part-names.ts";
-import { ancestorsOf } from "../paths/listing.ts";
-import { existingSpelling } from "../paths/partition-name.ts";
-import { cleanUp } from "../publish/clean-up.ts";
-import { checkAccess, mark, successName } from "../publish/publish-steps.ts";
-import type { SaveMode } from "../save-mode.ts";
+import { placesOf, uniqueName } from "../../part-names.ts";
+import { ancestorsOf } from "../../paths/listing.ts";
+import { existingSpelling } from "../../paths/partition-name.ts";
+import { cleanUp } from "../../publish/clean-up.ts";
+import { checkAccess, mark, successName } from "../../publish/publish-steps.ts";
+import type { SaveMode } from "../../save-mode.ts";
 import { writeMarkerPrefix } from "../write-markers.ts";
 import {
   claimOf,
@@ -22,9 +22,9 @@ import {
   staleMs,
   type OutputClaim,
 } from "./output-claim.ts";
-import { splitName } from "./object-service.ts";
-import type { ObjectStore } from "./object-store.ts";
-import { isDenied } from "./store-failure.ts";
+import { splitName } from "../../buckets/object-service.ts";
+import type { ObjectStore } from "../../buckets/object-store.ts";
+import { isDenied } from "../../buckets/store-failure.ts";
 import path from "node:path";
 
 /**

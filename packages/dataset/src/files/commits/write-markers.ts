@@ -1,8 +1,8 @@
 import path from "node:path";
 import { inParallel } from "@tutti/stdx";
-import { DatasetError } from "../base/dataset-error.ts";
-import type { FileAccess } from "./file-access.ts";
-import { partitionsUpFrom } from "./paths/partition-name.ts";
+import { DatasetError } from "../../base/dataset-error.ts";
+import type { FileAccess } from "../file-access.ts";
+import { partitionsUpFrom } from "../paths/partition-name.ts";
 
 // Markers are empty files, so that a program that joins all files of an output gets only its rows.
 

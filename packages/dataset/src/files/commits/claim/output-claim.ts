@@ -1,8 +1,8 @@
-import { DatasetError } from "../../base/dataset-error.ts";
-import { writeIf } from "./conditional-write.ts";
-import type { ObjectService } from "./object-service.ts";
-import { isDenied } from "./store-failure.ts";
-import { withBody } from "./store-request.ts";
+import { DatasetError } from "../../../base/dataset-error.ts";
+import { writeIf } from "../../buckets/conditional-write.ts";
+import type { ObjectService } from "../../buckets/object-service.ts";
+import { isDenied } from "../../buckets/store-failure.ts";
+import { withBody } from "../../buckets/store-request.ts";
 
 /** Only one writer at a time can create this object. It exists while the files of an output change. */
 const claimName = "_tutti_publishing";
