@@ -18,6 +18,7 @@ export {
   type LineLoggerOptions,
 } from "./logger.ts";
 export { editDistance } from "./nearest-name.ts";
+export { offAbort, onAbort } from "./on-abort.ts";
 export { createPrng, mixSeed, type Prng } from "./prng.ts";
 export { processClock, type ProcessClock } from "./process-clock.ts";
 export { prometheusMetric, type MetricSample } from "./prometheus-metric.ts";

@@ -1,3 +1,5 @@
+import { offAbort, onAbort } from "./on-abort.ts";
+
 /** A signal that follows other signals until it is disposed. */
 export interface LinkedSignal extends Disposable {
   readonly signal: AbortSignal;
@@ -21,12 +23,12 @@ export function linkSignals(sources: readonly (AbortSignal | undefined)[]): Link
       controller.abort(source.reason);
       break;
     }
-    const onAbort = (): void => {
+    const abort = (): void => {
       controller.abort(source.reason);
       dispose();
     };
-    source.addEventListener("abort", onAbort, { once: true });
-    unlinks.push(() => source.removeEventListener("abort", onAbort));
+    onAbort(source, abort);
+    unlinks.push(() => offAbort(source, abort));
   }
   if (controller.signal.aborted) dispose();
   return { signal: controller.signal, [Symbol.dispose]: dispose };

@@ -1,10 +1,4 @@
-interface SharedWaits {
-  readonly waits: Set<() => void>;
-  readonly listener: () => void;
-}
-
-/** The waits of each signal share one listener, because adding a listener takes time for each present one. */
-const waitsBySignal = new WeakMap<AbortSignal, SharedWaits>();
+import { offAbort, onAbort } from "./on-abort.ts";
 
 /** Stops waiting for work that cannot be canceled. At an abort it rejects with the result of `toError`. */
 export function raceAbort<T>(
@@ -16,22 +10,7 @@ export function raceAbort<T>(
   return new Promise((resolve, reject) => {
     const abort = (): void => reject(toError(signal));
     if (signal.aborted) abort();
-    void work.then(resolve, reject).then(signal.aborted ? undefined : onAbort(signal, abort));
+    onAbort(signal, abort);
+    void work.then(resolve, reject).then(() => offAbort(signal, abort));
   });
-}
-
-/** Returns a function that ends the wait. */
-function onAbort(signal: AbortSignal, abort: () => void): () => void {
-  const shared = waitsBySignal.get(signal) ?? createWaits();
-  const { waits, listener } = shared;
-  waitsBySignal.set(signal, shared);
-  if (waits.add(abort).size === 1) signal.addEventListener("abort", listener);
-  return () => {
-    if (waits.delete(abort) && waits.size === 0) signal.removeEventListener("abort", listener);
-  };
-}
-
-function createWaits(): SharedWaits {
-  const waits = new Set<() => void>();
-  return { waits, listener: () => waits.forEach((abort) => abort()) };
 }

@@ -1,3 +1,4 @@
+import { offAbort, onAbort } from "./on-abort.ts";
 import { processClock, type ProcessClock } from "./process-clock.ts";
 
 /** Limits and delays of retries. Without `attemptsMax` and `timeoutMs`, only a signal ends them. */
@@ -42,11 +43,11 @@ export function createBackoff(policy: RetryPolicy, options: BackoffOptions = {})
       return new Promise((resolve) => {
         const end = (): void => {
           cancel();
-          signal?.removeEventListener("abort", end);
+          offAbort(signal, end);
           resolve(signal?.aborted !== true);
         };
         const cancel = clock.after(Math.min(deadlineMs - nowMs, fullMs * (1 - random() / 2)), end);
-        signal?.addEventListener("abort", end);
+        onAbort(signal, end);
       });
     },
     reset() {

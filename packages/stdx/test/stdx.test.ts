@@ -11,6 +11,8 @@ import {
   guardListeners,
   InvariantError,
   linkSignals,
+  offAbort,
+  onAbort,
   raceAbort,
 } from "../src/index.ts";
 
@@ -162,4 +164,16 @@ test("waits for one signal share a listener, which leaves with the last of them"
   expect(listeners()).toHaveLength(1);
   controller.abort();
   expect(await Promise.all(waits)).toEqual(["Error: ended", "Error: ended", "done"]);
+});
+
+test("an abort calls the listeners in order, except those that are removed before their turn", () => {
+  const controller = new AbortController();
+  const calls: string[] = [];
+  const removed = (): void => void calls.push("removed");
+  onAbort(controller.signal, () => void (calls.push("first"), offAbort(controller.signal, removed)));
+  onAbort(controller.signal, removed);
+  onAbort(controller.signal, () => void calls.push("last"));
+  controller.abort();
+  expect(calls).toEqual(["first", "last"]);
+  expect(getEventListeners(controller.signal, "abort")).toHaveLength(0);
 });

@@ -3,6 +3,7 @@ export { collectWarnings } from "./collect-warnings.ts";
 export { type CallWithOptions, functionsWithOptions, uncheckedOptions } from "./unchecked-options.ts";
 export { cachedDirectory } from "./cached-directory.ts";
 export { chooseNames } from "./choose-names.ts";
+export { countSignalWork } from "./count-signal-work.ts";
 export { eventually } from "./eventually.ts";
 export { fetchFromConda } from "./fetch-from-conda.ts";
 export { fetchFromMaven, type Fetched } from "./fetch-from-maven.ts";

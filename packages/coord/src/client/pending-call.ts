@@ -1,3 +1,4 @@
+import { offAbort, onAbort } from "@tutti/stdx";
 import { CoordError, type CoordErrorCode } from "../coord-error.ts";
 import type { JuteReader } from "../protocol/jute-reader.ts";
 import { errorCodes } from "../protocol/error-codes.ts";
@@ -111,18 +112,18 @@ export class PendingCall {
 
   #armLimits({ signal, clock, ...options }: PendingCallOptions): void {
     const timeoutMs = checkedTimeoutMs(options.timeoutMs);
-    const onAbort = (): void => this.fail("aborted", "the signal was aborted", signal?.reason);
-    signal?.addEventListener("abort", onAbort, { once: true });
+    const abort = (): void => this.fail("aborted", "the signal was aborted", signal?.reason);
+    onAbort(signal, abort);
     const cancel =
       timeoutMs === undefined
         ? undefined
         : clock.after(timeoutMs, () => this.fail("timeout", `no response within ${timeoutMs} ms`));
     // Named first, because V8 puts a function literal that is assigned to a property into the old generation.
     const release = (): void => {
-      signal?.removeEventListener("abort", onAbort);
+      offAbort(signal, abort);
       cancel?.();
     };
     this.#release = release;
-    if (signal?.aborted === true) onAbort();
+    if (signal?.aborted === true) abort();
   }
 }

@@ -1,3 +1,4 @@
+import { offAbort, onAbort } from "@tutti/stdx";
 import { CoordError, type CoordErrorCode } from "../coord-error.ts";
 import { isFinal, type SessionState } from "../core/client/session-state.ts";
 import type { WatchCallback, WatchKind } from "../core/client/watch-registry.ts";
@@ -34,7 +35,7 @@ export async function* watchChanges(
     const over = new CoordError(code, `watch ${path}: the session has ended`, { path, operation: "watch" });
     queue.end(to === "closed" ? undefined : over);
   };
-  const onAbort = (): void => queue.end(new CoordError("aborted", `watch ${path}`, { path, cause: signal?.reason }));
+  const abort = (): void => queue.end(new CoordError("aborted", `watch ${path}`, { path, cause: signal?.reason }));
   let release = await addWatch(wire, { path, kind, callback: push, signal });
   if (release === undefined) {
     const passing: readonly CoordErrorCode[] = [
@@ -48,12 +49,12 @@ export async function* watchChanges(
   try {
     wire.resumed.add(onResumed);
     wire.events.on("state", onState);
-    signal?.addEventListener("abort", onAbort, { once: true });
-    if (signal?.aborted === true) onAbort();
+    onAbort(signal, abort);
+    if (signal?.aborted === true) abort();
     if (initial) onResumed();
     yield* queue.read();
   } finally {
-    signal?.removeEventListener("abort", onAbort);
+    offAbort(signal, abort);
     wire.events.off("state", onState);
     wire.resumed.delete(onResumed);
     release();

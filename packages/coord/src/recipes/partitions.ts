@@ -1,4 +1,4 @@
-import { guardListeners, type OptionNames, type EventNames } from "@tutti/stdx";
+import { type EventNames, guardListeners, offAbort, onAbort, type OptionNames } from "@tutti/stdx";
 import { EventEmitter } from "eventemitter3";
 import type { CallOptions, EventSource, Session } from "../client/session.ts";
 import { CoordError } from "../coord-error.ts";
@@ -197,13 +197,13 @@ async function ownPartition(
 
 function firstAbort(...signals: readonly AbortSignal[]): Promise<void> {
   return new Promise((resolve) => {
-    const onAbort = (): void => {
-      for (const signal of signals) signal.removeEventListener("abort", onAbort);
+    const abort = (): void => {
+      for (const signal of signals) offAbort(signal, abort);
       resolve();
     };
     for (const signal of signals) {
-      if (signal.aborted) onAbort();
-      else signal.addEventListener("abort", onAbort, { once: true });
+      if (signal.aborted) abort();
+      else onAbort(signal, abort);
     }
   });
 }

@@ -1,3 +1,4 @@
+import { offAbort, onAbort } from "@tutti/stdx";
 import type { CallOptions, Created, CreateOptions, Data, Session } from "../client/session.ts";
 import { createMarked } from "../client/protected-create.ts";
 import { isFinal, type SessionState } from "../core/client/session-state.ts";
@@ -162,11 +163,11 @@ export function pause(delayMs: number, signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     const end = (): void => {
       clearTimeout(timer);
-      signal.removeEventListener("abort", end);
+      offAbort(signal, end);
       resolve();
     };
     const timer = setTimeout(end, Math.min(delayMs, delayMsMax));
-    signal.addEventListener("abort", end, { once: true });
+    onAbort(signal, end);
     if (signal.aborted) end();
   });
 }
@@ -219,7 +220,7 @@ export class Waiter {
       if (isFinal(to)) wake();
     };
     const isStopped = (): boolean => this.#isNotified || this.#signal.aborted || isFinal(this.#session.state);
-    this.#signal.addEventListener("abort", wake, { once: true });
+    onAbort(this.#signal, wake);
     events.on("state", onState);
     try {
       if (!isStopped()) {
@@ -228,7 +229,7 @@ export class Waiter {
         });
       }
     } finally {
-      this.#signal.removeEventListener("abort", wake);
+      offAbort(this.#signal, wake);
       events.off("state", onState);
     }
     throwIfAborted(this.#signal, this.#what);

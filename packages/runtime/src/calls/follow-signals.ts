@@ -1,4 +1,4 @@
-import { linkSignals } from "@tutti/stdx";
+import { offAbort, onAbort } from "@tutti/stdx";
 import { RuntimeError } from "../runtime-error.ts";
 
 export interface Limits {
@@ -14,12 +14,12 @@ export function followSignals({ signal, timeoutMs }: Limits, onEnd: (error: Runt
   const canceled = (): RuntimeError =>
     new RuntimeError("canceled", "the signal of the call was aborted", { cause: signal?.reason });
   if (signal?.aborted === true) throw canceled();
-  const linked = signal && linkSignals([signal]);
-  linked?.signal.addEventListener("abort", () => onEnd(canceled()), { once: true });
+  const abort = (): void => onEnd(canceled());
+  onAbort(signal, abort);
   const late = (): void => onEnd(new RuntimeError("timeout", `the call timed out after ${timeoutMs} ms`));
   const timer = timeoutMs === undefined ? undefined : setTimeout(late, timeoutMs);
   return () => {
     clearTimeout(timer);
-    linked?.[Symbol.dispose]();
+    offAbort(signal, abort);
   };
 }

@@ -1,3 +1,4 @@
+import { offAbort, onAbort } from "@tutti/stdx";
 import type { Isolation, Partition } from "./partition.ts";
 
 export interface FetchTarget {
@@ -23,7 +24,7 @@ export function waitForRecords(targets: readonly FetchTarget[], options: WaitOpt
   return new Promise((resolve) => {
     const finish = (): void => {
       clearTimeout(timer);
-      signal.removeEventListener("abort", finish);
+      offAbort(signal, finish);
       for (const { partition } of targets) partition.offChanged(check);
       resolve();
     };
@@ -32,7 +33,7 @@ export function waitForRecords(targets: readonly FetchTarget[], options: WaitOpt
       else for (const { partition } of targets) partition.onceChanged(check);
     };
     const timer = restMs === undefined ? undefined : setTimeout(finish, restMs);
-    signal.addEventListener("abort", finish);
+    onAbort(signal, finish);
     check();
   });
 }

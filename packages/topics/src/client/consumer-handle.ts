@@ -1,3 +1,4 @@
+import { offAbort, onAbort } from "@tutti/stdx";
 import type { VisibleRecord } from "../broker/visible-records.ts";
 import { hasCode } from "../topics-error.ts";
 import type { Chunk, GroupReader } from "./group-reader.ts";
@@ -28,7 +29,7 @@ export class ConsumerHandle<Value, Key> implements Consumer<Value, Key> {
     this.#reader = reader;
     this.#decode = decode;
     this.#signal = signal;
-    signal?.addEventListener("abort", this.#onAbort, { once: true });
+    onAbort(signal, this.#onAbort);
     if (signal?.aborted === true) this.#closing.abort();
   }
 
@@ -113,7 +114,7 @@ export class ConsumerHandle<Value, Key> implements Consumer<Value, Key> {
   }
 
   async close(): Promise<void> {
-    this.#signal?.removeEventListener("abort", this.#onAbort);
+    offAbort(this.#signal, this.#onAbort);
     this.#closing.abort();
     this.#reader.beginClose();
     await this.#inTurn(() => this.#reader.close());

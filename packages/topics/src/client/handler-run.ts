@@ -1,5 +1,5 @@
 import { AsyncLocalStorage } from "node:async_hooks";
-import { createBackoff, isError, runGuarded, warnLate } from "@tutti/stdx";
+import { createBackoff, isError, offAbort, onAbort, runGuarded, warnLate } from "@tutti/stdx";
 import type { VisibleRecord } from "../broker/visible-records.ts";
 import { TopicsError } from "../topics-error.ts";
 import type { Backend } from "./backend.ts";
@@ -49,7 +49,7 @@ export class HandlerRun<Value, Key> implements HandlerConsumer {
     this.#options = options;
     this.#reader = new GroupReader(parts.backend, parts.topic, options);
     parts.running.add(this);
-    options.signal?.addEventListener("abort", this.#stop);
+    onAbort(options.signal, this.#stop);
     if (options.signal?.aborted === true) this.#stop();
     this.stopped = this.#run();
   }
@@ -72,7 +72,7 @@ export class HandlerRun<Value, Key> implements HandlerConsumer {
     await this.#dispatch().catch(this.#fail);
     await this.#drain();
     await this.#reader.close().catch(this.#fail);
-    this.#options.signal?.removeEventListener("abort", this.#stop);
+    offAbort(this.#options.signal, this.#stop);
     this.#parts.running.delete(this);
     if (this.#failure !== undefined) throw this.#failure.error;
   }
@@ -131,12 +131,12 @@ export class HandlerRun<Value, Key> implements HandlerConsumer {
     };
     const startTimer = (): void => void (timer = setTimeout(abandon, Math.min(shutdownTimeoutMs, 2 ** 31 - 1)));
     if (signal.aborted) startTimer();
-    else signal.addEventListener("abort", startTimer);
+    else onAbort(signal, startTimer);
     const drained = new AbortController();
     void this.#watchTakeover(drained.signal);
     await Promise.race([Promise.all(Array.from(this.#tasks.values(), ({ ended }) => ended)), late.promise]);
     drained.abort();
-    signal.removeEventListener("abort", startTimer);
+    offAbort(signal, startTimer);
     clearTimeout(timer);
   }
 

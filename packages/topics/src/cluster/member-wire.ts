@@ -1,4 +1,5 @@
 import type { Duplex } from "node:stream";
+import { offAbort, onAbort } from "@tutti/stdx";
 import { ByteReader } from "../protocol/byte-reader.ts";
 import { ByteWriter } from "../protocol/byte-writer.ts";
 import { type RequestName, type Requests, requests } from "../protocol/requests.ts";
@@ -71,12 +72,12 @@ export async function callMember<N extends RequestName>(
   const version = Math.min(requests[name].versions[1], requests[name].flexibleFrom - 1);
   const wire = await dial(id, signal);
   const close = (): void => wire.close();
-  signal?.addEventListener("abort", close);
+  onAbort(signal, close);
   try {
     signal?.throwIfAborted();
     return await callOver(wire, { name, version, request, silenceMs });
   } finally {
-    signal?.removeEventListener("abort", close);
+    offAbort(signal, close);
     close();
   }
 }

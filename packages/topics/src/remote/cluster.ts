@@ -1,4 +1,4 @@
-import { createBackoff, formatAddress, withoutCode } from "@tutti/stdx";
+import { createBackoff, formatAddress, offAbort, onAbort, withoutCode } from "@tutti/stdx";
 import { isRejection, withMaybeApplied } from "../client/maybe-applied.ts";
 import type { CallScope } from "../client/backend.ts";
 import type { TopicPartition } from "../core/transaction.ts";
@@ -140,7 +140,7 @@ export class Cluster {
     const abort = (): void => deadline.end(abortedError(signal as AbortSignal));
     if (this.#isClosed) deadline.end(closedError());
     if (signal?.aborted === true) abort();
-    signal?.addEventListener("abort", abort);
+    onAbort(signal, abort);
     this.#calls.add(deadline);
     try {
       return await this.#repeat(what, attempt, deadline, limits);
@@ -149,7 +149,7 @@ export class Cluster {
     } finally {
       if (scope !== undefined) scope.maybeApplied ||= deadline.changeCount > 0;
       if (scope !== undefined) scope.spentMs = deadline.spentMs;
-      signal?.removeEventListener("abort", abort);
+      offAbort(signal, abort);
       this.#calls.delete(deadline);
       deadline.dispose();
     }

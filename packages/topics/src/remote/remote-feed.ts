@@ -1,4 +1,5 @@
 import { setMaxListeners } from "node:events";
+import { offAbort, onAbort } from "@tutti/stdx";
 import { beginCall, type FeedChunk, type Positions, type RecordFeed } from "../client/backend.ts";
 import { offsetAfter } from "../core/record-batch.ts";
 import { errorNumberOf } from "../protocol/error-numbers.ts";
@@ -75,11 +76,11 @@ export class RemoteFeed implements RecordFeed {
     this.#fetch(positions, { isNeeded: true });
     return new Promise((resolve) => {
       const wake = (): void => {
-        signal.removeEventListener("abort", wake);
+        offAbort(signal, wake);
         resolve();
       };
       this.#wake = wake;
-      signal.addEventListener("abort", wake);
+      onAbort(signal, wake);
     });
   }
 

@@ -1,4 +1,4 @@
-import { showValue, withWarningSink, type WarningSink } from "@tutti/stdx";
+import { offAbort, onAbort, showValue, type WarningSink, withWarningSink } from "@tutti/stdx";
 import { contextClosed, throwIfAborted } from "../../base/aborted.ts";
 import type { ContextWarnings } from "../../base/context-warnings.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
@@ -57,7 +57,7 @@ export class RunningQuery {
     this.signal = this.#controller.signal;
     this.scope = this.#parent.child(this.signal, { turn, waits: this.waits, timeoutMs });
     if (this.#parent.signal.aborted) this.#followCaller();
-    else this.#parent.signal.addEventListener("abort", this.#followCaller);
+    else onAbort(this.#parent.signal, this.#followCaller);
     const timeOut = (): void => this.cancel(new DOMException("the query timed out", "TimeoutError"));
     this.#timer = timeoutMs === undefined ? undefined : setTimeout(timeOut, Math.min(timeoutMs, delayMsMax)).unref();
   }
@@ -95,7 +95,7 @@ export class RunningQuery {
 
   end(): void {
     clearTimeout(this.#timer);
-    this.#parent.signal.removeEventListener("abort", this.#followCaller);
+    offAbort(this.#parent.signal, this.#followCaller);
     this.#ended.resolve();
   }
 

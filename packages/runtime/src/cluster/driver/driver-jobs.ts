@@ -1,3 +1,4 @@
+import { offAbort, onAbort } from "@tutti/stdx";
 import type { EventEmitter } from "eventemitter3";
 import type { Clock } from "../../clock.ts";
 import { decodeRows } from "../../codec/rows-codec.ts";
@@ -95,13 +96,13 @@ export function createDriverJobs(parts: DriverJobsParts): DriverJobs {
   /** Follows a job until its end, over any number of links. */
   const follow = async (request: string, open: OpenJob, { interrupt, cancel }: Following): Promise<JobResult> => {
     if (interrupt.aborted) throw interrupt.reason;
-    interrupt.addEventListener("abort", cancel, { once: true });
+    onAbort(interrupt, cancel);
     jobs.set(request, open);
     try {
       if (isLinked()) open.ask();
       return await open.done.promise;
     } finally {
-      interrupt.removeEventListener("abort", cancel);
+      offAbort(interrupt, cancel);
       jobs.delete(request);
     }
   };
@@ -156,13 +157,13 @@ export function createDriverJobs(parts: DriverJobsParts): DriverJobs {
       signal?.throwIfAborted();
       const one: Detaching = { job, onEarlier, named: Promise.withResolvers() };
       const leave = (): void => one.named.reject(signal?.reason);
-      signal?.addEventListener("abort", leave, { once: true });
+      onAbort(signal, leave);
       detaching.set(request, one);
       if (isLinked()) detach(request, one);
       try {
         return await one.named.promise;
       } finally {
-        signal?.removeEventListener("abort", leave);
+        offAbort(signal, leave);
         detaching.delete(request);
       }
     },
