@@ -1,7 +1,8 @@
 // Which import may point where: between packages, between the rings of a package, and in circles never.
 import { datasetLayerRules } from "./tidy/dataset-layers.ts";
 
-const edges = "^packages/([^/]+)/src/(node|server|client|testing|executor|duckdb|cluster|cli|files|formats|spark)/";
+const edges =
+  "^packages/([^/]+)/src/(node|server|client|directory|testing|executor|duckdb|cluster|cli|files|formats|spark)/";
 
 const bundledForSpark = "node_modules/(@bufbuild/protobuf|@connectrpc|@uwdata)/";
 
@@ -116,7 +117,7 @@ export default {
         pathNot: [
           "^packages/$1/",
           "^packages/[^/]+/src/index\\.ts$",
-          "^packages/[^/]+/src/(server|recipes|testing|sim|check|cluster|tables|files)/index\\.ts$",
+          "^packages/[^/]+/src/(server|recipes|testing|sim|check|cluster|tables|files|sockets)/index\\.ts$",
         ],
       },
     },

@@ -483,6 +483,9 @@ importers:
         specifier: 5.0.4
         version: 5.0.4
     devDependencies:
+      '@tutti/link':
+        specifier: workspace:*
+        version: link:../link
       '@tutti/stdx':
         specifier: workspace:*
         version: link:../stdx
@@ -607,6 +610,9 @@ importers:
       '@platformatic/kafka':
         specifier: 2.15.0
         version: 2.15.0(supports-color@7.2.0)
+      '@tutti/link':
+        specifier: workspace:*
+        version: link:../link
       '@tutti/lz4':
         specifier: workspace:*
         version: link:../lz4

@@ -68,6 +68,12 @@ const hiddenState: readonly { pattern: RegExp; within: RegExp; except: readonly 
     instead: "call warnOnce with a code",
   },
   {
+    pattern: /\b(server|http)\.listen\(/gi,
+    within: /^packages\/(?!testkit)/,
+    except: ["listen-on.ts", "local-socket.ts", "worker-directory.ts"],
+    instead: "call listenOn, because workers of node:cluster would share the port",
+  },
+  {
     pattern: /\binstanceof Error\b/g,
     within: /^packages\/(?!testkit)/,
     except: ["is-error.ts"],

@@ -1,9 +1,10 @@
 import { randomBytes } from "node:crypto";
-import { isIP, connect as connectTcp, createServer as createTcpServer, type AddressInfo, type Server } from "node:net";
+import { isIP, connect as connectTcp, createServer as createTcpServer, type Server } from "node:net";
 import type * as Tls from "node:tls";
 import { processClock } from "@tutti/stdx";
 import type { SocketServerOptions, LinkAddress, SocketServer, LinkHost } from "./link-host.ts";
 import type { LinkTls } from "./link-options.ts";
+import { listenOn } from "./sockets/listen-on.ts";
 
 /** Returns the module for TLS. It takes 6 MB of memory, which links without TLS do not need. */
 export function loadTls(): typeof Tls {
@@ -36,12 +37,8 @@ export const nodeHost: LinkHost = {
 
 async function listen({ host, port }: LinkAddress, options: SocketServerOptions): Promise<SocketServer> {
   const server = createServer(options);
-  const bound = await new Promise<AddressInfo>((resolve, reject) => {
-    server.once("error", reject);
-    server.listen({ host, port }, () => resolve(server.address() as AddressInfo));
-  });
   return {
-    address: { host: bound.address, port: bound.port },
+    address: await listenOn(server, { host, port }),
     reloadTls: (tls) => {
       // Throws before the server has changed.
       loadTls().createSecureContext(contextOf(tls));

@@ -15,7 +15,7 @@ const pollMs = 20;
  * Node.js has no `flock`, so the lock works like this:
  * 1. Each process publishes a claim under a unique name, and then looks for other claims. So at least the later of two
  *    processes sees the other.
- * 2. A claim is valid while its process lives. Its socket proves that (`life-socket.ts`), or its heartbeat if the
+ * 2. A claim is valid while its process lives. Its `LifeSocket` proves that, or its heartbeat if the
  *    process runs under another kernel.
  * 3. If several processes start at the same time, the smallest id wins.
  */

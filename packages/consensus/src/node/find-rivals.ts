@@ -1,6 +1,6 @@
 import { readdir, readFile, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
-import { hasListener } from "./life-socket.ts";
+import { hasListener } from "@tutti/link/sockets";
 import { type Claimant, claimIdOf, claimNameOf, readKernel, socketNameOf } from "./owner-claim.ts";
 
 /** A claim that does not change for this time belongs to a dead process. */

@@ -2,8 +2,8 @@ import { randomUUID } from "node:crypto";
 import { open, readFile, rm, stat } from "node:fs/promises";
 import { hostname } from "node:os";
 import { join } from "node:path";
+import { openLifeSocket } from "@tutti/link/sockets";
 import { renameWithRetry } from "@tutti/stdx/files";
-import { openLifeSocket } from "./life-socket.ts";
 
 /** Time between two heartbeats of an owner. */
 const beatMs = 2000;
@@ -55,7 +55,7 @@ export interface Claim {
 export async function makeClaim(directory: string): Promise<Claim> {
   const id = randomUUID();
   const path = join(directory, claimNameOf(id));
-  const socket = await openLifeSocket(directory, socketNameOf(id));
+  const socket = await openLifeSocket(directory, socketNameOf(id)).catch(() => undefined);
   const about: Omit<Claimant, "beats"> = {
     pid: process.pid,
     host: hostname(),
@@ -77,7 +77,7 @@ export async function makeClaim(directory: string): Promise<Claim> {
     await write(`${path}.new`, 0);
     await renameWithRetry(`${path}.new`, path);
   } catch (thrown) {
-    await socket?.close();
+    socket?.close();
     throw thrown;
   }
   let beats = 0;
@@ -97,7 +97,7 @@ export async function makeClaim(directory: string): Promise<Claim> {
       await beating;
       // The directory may have become read-only. The next owner then removes the files, as after a kill.
       await rm(path, { force: true }).catch(() => undefined);
-      await socket?.close().catch(() => undefined);
+      socket?.close();
     },
   };
 }

@@ -1,11 +1,11 @@
-import { createServer, type AddressInfo, type Server, type Socket } from "node:net";
+import { createServer, type Server, type Socket } from "node:net";
 import { createServer as createSecureServer, Server as SecureServer } from "node:tls";
-import { isError, warnOnce } from "@tutti/stdx";
-import { CoordError } from "../coord-error.ts";
+import { warnOnce } from "@tutti/stdx";
 import { TokenBucket } from "../core/token-bucket.ts";
 import { fourLetterWordOf } from "../protocol/four-letter-words.ts";
 import type { RefusalReason } from "../ports/server-event.ts";
 import type { Pipeline } from "../pipeline/pipeline.ts";
+import { listen } from "./listen.ts";
 import type { ResolvedOptions } from "./server-options.ts";
 import { checkCertificates, contextOptionsOf, type ServerCertificates, type ServerTls } from "./server-tls.ts";
 import { SocketHost } from "./socket-host.ts";
@@ -107,33 +107,6 @@ function accept(socket: Socket, { pipeline, options, admission, refused }: PortC
   // A socket that reports an error also closes. Only that matters to the session.
   socket.on("error", () => socket.destroy());
   socket.on("close", () => connection.disconnected());
-}
-
-/** Errors of a host without IPv6. */
-const noIpv6: ReadonlySet<string | undefined> = new Set(["EAFNOSUPPORT", "EADDRNOTAVAIL", "EINVAL"]);
-
-/** Listens on an address. `::` means all addresses of both versions, and works without IPv6, too. */
-async function listen(server: Server, address: ServerAddress): Promise<ServerAddress> {
-  try {
-    return await listenOn(server, address);
-  } catch (thrown) {
-    const cause = isError(thrown) ? (thrown.cause as NodeJS.ErrnoException | undefined) : undefined;
-    if (address.host !== "::" || !noIpv6.has(cause?.code)) throw thrown;
-    return listenOn(server, { ...address, host: "0.0.0.0" });
-  }
-}
-
-function listenOn(server: Server, { host, port }: ServerAddress): Promise<ServerAddress> {
-  return new Promise((resolve, reject) => {
-    server.once("error", (cause: NodeJS.ErrnoException) => {
-      const code = cause.code === "EADDRINUSE" ? "address-in-use" : "listen-failed";
-      reject(new CoordError(code, `cannot listen on ${host}:${port}: ${cause.message}`, { cause }));
-    });
-    server.listen({ host, port }, () => {
-      const bound = server.address() as AddressInfo;
-      resolve({ host: bound.address, port: bound.port });
-    });
-  });
 }
 
 /** Maximum duration of a TLS handshake. */

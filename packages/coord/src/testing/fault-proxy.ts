@@ -1,5 +1,6 @@
 import { connect, createServer, type AddressInfo, type Socket } from "node:net";
 import { showValue } from "@tutti/stdx";
+import { listenOn } from "@tutti/link/sockets";
 import { CoordError } from "../coord-error.ts";
 import { decodeConnectResponse } from "../protocol/connect.ts";
 import { FrameDecoder } from "../protocol/frame-decoder.ts";
@@ -68,10 +69,7 @@ class Proxy implements FaultProxy {
   }
 
   async open(): Promise<void> {
-    await new Promise<void>((resolve, reject) => {
-      this.#server.once("error", reject);
-      this.#server.listen(0, "127.0.0.1", resolve);
-    });
+    await listenOn(this.#server, { host: "127.0.0.1", port: 0 });
   }
 
   get address(): ServerAddress {

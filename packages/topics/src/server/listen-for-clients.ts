@@ -1,6 +1,7 @@
 import { createServer, isIP, type Server, type Socket } from "node:net";
 import type { TLSSocket } from "node:tls";
-import { formatAddress, isLoopback, type OptionNames, warnOnce } from "@tutti/stdx";
+import { formatAddress, type HostPort, isLoopback, type OptionNames, warnOnce } from "@tutti/stdx";
+import { listenOn } from "@tutti/link/sockets";
 import { TopicsError } from "../topics-error.ts";
 import { ClientAccess, principalOf } from "./access/client-access.ts";
 import { Connection, type ConnectionOptions } from "./connection.ts";
@@ -46,18 +47,13 @@ export async function loadSecurity(options: SecurityOptions): Promise<Security |
   return undefined;
 }
 
-/** Returns the port that the server has got. */
-export function listen(server: Server, host: string, port: number): Promise<number> {
-  return new Promise((resolve, reject) => {
-    server.once("error", (error: NodeJS.ErrnoException) => {
-      const code = error.code === "EADDRINUSE" ? "address-in-use" : "listen-failed";
-      reject(new TopicsError(code, `cannot listen on ${host}:${port}: ${error.message}`, { cause: error }));
-    });
-    server.listen({ host, port }, () => {
-      const bound = server.address();
-      resolve(typeof bound === "object" && bound !== null ? bound.port : port);
-    });
+/** Returns the port that the server has got. `listenOn` explains `pages`. */
+export async function listen(server: Server, { host, port }: HostPort, pages?: string): Promise<number> {
+  const bound = await listenOn(server, { host, port, pages }).catch((cause: NodeJS.ErrnoException) => {
+    const code = cause.code === "EADDRINUSE" ? "address-in-use" : "listen-failed";
+    throw new TopicsError(code, `cannot listen on ${host}:${port}: ${cause.message}`, { cause });
   });
+  return bound.port;
 }
 
 function hostOf(address: string = ""): string {
@@ -151,7 +147,7 @@ export async function listenForClients(options: ListenOptions): Promise<ClientLi
     if (tlsServer === undefined) serve(socket);
     else tlsServer.emit("connection", socket);
   });
-  const port = await listen(server, options.host, options.port);
+  const port = await listen(server, options);
   warnOfExposure(options, port);
   return {
     port,

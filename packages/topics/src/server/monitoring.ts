@@ -68,7 +68,7 @@ async function servePages(
       http.close(() => resolve());
       http.closeAllConnections();
     });
-  return { address: formatAddress({ host, port: await listen(http, host, port) }), close };
+  return { address: formatAddress({ host, port: await listen(http, { host, port }, "metrics") }), close };
 }
 
 /** Starts to watch a server. `close` closes the port for clients, too, and so does a failure. */

@@ -1,7 +1,6 @@
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import { createServer as createSecureServer, Server as SecureServer } from "node:https";
-import type { AddressInfo } from "node:net";
-import { CoordError } from "../../coord-error.ts";
+import { listen } from "../listen.ts";
 import type { ServerAddress } from "../client-port.ts";
 import { prometheusText } from "../metrics.ts";
 import type { HttpPortOptions } from "../server-options.ts";
@@ -118,16 +117,8 @@ export async function openHttpPort(
           { ...limits, ...contextOptionsOf(tls), requestCert: tls.needClientAuth === true },
           onRequest,
         );
-  await new Promise<void>((resolve, reject) => {
-    server.once("error", (cause: NodeJS.ErrnoException) => {
-      const code = cause.code === "EADDRINUSE" ? "address-in-use" : "listen-failed";
-      reject(new CoordError(code, `cannot listen on ${host}:${port}: ${cause.message}`, { cause }));
-    });
-    server.listen({ host, port }, resolve);
-  });
-  const bound = server.address() as AddressInfo;
   return {
-    address: { host: bound.address, port: bound.port },
+    address: await listen(server, { host, port }, "metrics or the AdminServer"),
     reload:
       server instanceof SecureServer
         ? (next) => server.setSecureContext(contextOptionsOf({ ...tls, ...next }))

@@ -1,6 +1,6 @@
 import { createServer, type ServerResponse } from "node:http";
-import type { AddressInfo } from "node:net";
 import { isLoopback } from "@tutti/stdx";
+import { listenOn } from "@tutti/link/sockets";
 import { RuntimeError } from "../../runtime-error.ts";
 import type { ClusterAddress } from "../wire/cluster-link.ts";
 import { page } from "./page.ts";
@@ -42,19 +42,11 @@ export async function serveHttp(
     if (method === "GET") respond(url.split("?")[0] ?? "", response);
     else send(response, 405, "text/plain", "method not allowed; use GET\n");
   });
-  await new Promise<void>((resolve, reject) => {
-    server.once("error", (cause) => {
-      reject(
-        new RuntimeError("invalid-argument", `cannot serve ${what} on ${host}:${port}: ${cause.message}`, {
-          cause,
-        }),
-      );
-    });
-    server.listen(port, host, resolve);
+  const address = await listenOn(server, { host, port, pages: what }).catch((cause: Error) => {
+    throw new RuntimeError("invalid-argument", `cannot serve ${what} on ${host}:${port}: ${cause.message}`, { cause });
   });
-  const bound = server.address() as AddressInfo;
   return {
-    address: { host: bound.address, port: bound.port },
+    address,
     close: () =>
       new Promise((resolve) => {
         server.close(() => resolve());
