@@ -20,7 +20,7 @@ export {
 export { editDistance } from "./nearest-name.ts";
 export { offAbort, onAbort } from "./on-abort.ts";
 export { createPrng, mixSeed, type Prng } from "./prng.ts";
-export { processClock, type ProcessClock } from "./process-clock.ts";
+export { processClock, timerMsMax, type ProcessClock } from "./process-clock.ts";
 export { prometheusMetric, type MetricSample } from "./prometheus-metric.ts";
 export { raceAbort } from "./race-abort.ts";
 export { createBackoff, retry, type Backoff, type RetryPolicy } from "./retry.ts";

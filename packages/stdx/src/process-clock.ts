@@ -1,3 +1,6 @@
+/** The longest delay of a timer. A longer one would make it fire at once. */
+export const timerMsMax: number = 2 ** 31 - 1;
+
 /** With `unref`, a timer does not keep the process alive. */
 export interface TimerOptions {
   readonly unref: boolean;

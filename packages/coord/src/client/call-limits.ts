@@ -1,9 +1,6 @@
-import { showValue } from "@tutti/stdx";
+import { showValue, timerMsMax } from "@tutti/stdx";
 import { CoordError } from "../coord-error.ts";
 import type { CallOptions } from "./session.ts";
-
-/** Longest delay of a timer. A longer `timeoutMs` means no limit. */
-const delayMsMax = 0x7fff_ffff;
 
 /** Returns the limit for a timer; undefined for none. Throws `invalid-options` if it is not a number from 0. */
 export function checkedTimeoutMs(timeoutMs: number | undefined): number | undefined {
@@ -11,7 +8,8 @@ export function checkedTimeoutMs(timeoutMs: number | undefined): number | undefi
   if (typeof timeoutMs !== "number" || !(timeoutMs >= 0)) {
     throw new CoordError("invalid-options", `timeoutMs must be a non-negative number, got ${showValue(timeoutMs)}`);
   }
-  return timeoutMs > delayMsMax ? undefined : timeoutMs;
+  // A longer time than a timer can have means no limit.
+  return timeoutMs > timerMsMax ? undefined : timeoutMs;
 }
 
 /** Returns the limits for the next step of a call that has several. All steps share one `timeoutMs`. */

@@ -1,4 +1,4 @@
-import { offAbort, onAbort } from "@tutti/stdx";
+import { offAbort, onAbort, timerMsMax } from "@tutti/stdx";
 import type { CallOptions, Created, CreateOptions, Data, Session } from "../client/session.ts";
 import { createMarked } from "../client/protected-create.ts";
 import { isFinal, type SessionState } from "../core/client/session-state.ts";
@@ -155,9 +155,6 @@ export async function childrenOf(
   }
 }
 
-/** Maximum delay of a timer. After that, the waiter wakes up early. */
-const delayMsMax = 0x7fff_ffff;
-
 /** Resolves after a delay, or as soon as the signal aborts. */
 export function pause(delayMs: number, signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
@@ -166,7 +163,7 @@ export function pause(delayMs: number, signal: AbortSignal): Promise<void> {
       offAbort(signal, end);
       resolve();
     };
-    const timer = setTimeout(end, Math.min(delayMs, delayMsMax));
+    const timer = setTimeout(end, Math.min(delayMs, timerMsMax));
     onAbort(signal, end);
     if (signal.aborted) end();
   });
@@ -201,7 +198,7 @@ export class Waiter {
 
   /** Wakes up after a delay. */
   after(delayMs: number): void {
-    this.#timers.push(setTimeout(this.#notify, Math.min(delayMs, delayMsMax)));
+    this.#timers.push(setTimeout(this.#notify, Math.min(delayMs, timerMsMax)));
   }
 
   /**

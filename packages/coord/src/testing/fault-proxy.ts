@@ -1,5 +1,5 @@
 import { connect, createServer, type AddressInfo, type Socket } from "node:net";
-import { showValue } from "@tutti/stdx";
+import { showValue, timerMsMax } from "@tutti/stdx";
 import { listenOn } from "@tutti/link/sockets";
 import { CoordError } from "../coord-error.ts";
 import { decodeConnectResponse } from "../protocol/connect.ts";
@@ -106,7 +106,7 @@ class Proxy implements FaultProxy {
   }
 
   delay(delayMs: number): void {
-    if (!(delayMs >= 0) || delayMs > 0x7fff_ffff) {
+    if (!(delayMs >= 0) || delayMs > timerMsMax) {
       throw new CoordError("invalid-options", `delayMs must be a non-negative number, got ${showValue(delayMs)}`);
     }
     this.#delayMs = delayMs;

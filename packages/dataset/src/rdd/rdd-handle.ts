@@ -1,6 +1,6 @@
 import { inspect } from "node:util";
 import type { AnyFunction, Executor, JobResult, TaskModule } from "@tutti/runtime";
-import { linkSignals } from "@tutti/stdx";
+import { linkSignals, timerMsMax } from "@tutti/stdx";
 import { reportingAbort } from "../base/aborted.ts";
 import type { ContextWarnings } from "../base/context-warnings.ts";
 import { DatasetError, asMaybeApplied } from "../base/dataset-error.ts";
@@ -122,7 +122,7 @@ export class RddHandle {
     const { timeoutMs = -1 } = options ?? {};
     const planning = linkSignals([
       parent.signal,
-      timeoutMs >= 0 && timeoutMs < 2 ** 31 ? AbortSignal.timeout(Math.ceil(timeoutMs)) : undefined,
+      timeoutMs >= 0 && timeoutMs <= timerMsMax ? AbortSignal.timeout(Math.ceil(timeoutMs)) : undefined,
     ]);
     const scope = parent.child(planning.signal);
     const reads = scope.collectReads({ isRetained: true });

@@ -1,5 +1,5 @@
 import { AsyncLocalStorage } from "node:async_hooks";
-import { warnLate } from "@tutti/stdx";
+import { warnLate, timerMsMax } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import type { StreamOptions } from "../frame/streams/stream-query.ts";
 
@@ -84,6 +84,6 @@ export class QueryStop {
   }
 
   #after(ms: number, run: () => void): void {
-    if (!this.#isClosed) this.#timers.push(setTimeout(run, Math.min(ms, 2 ** 31 - 1)));
+    if (!this.#isClosed) this.#timers.push(setTimeout(run, Math.min(ms, timerMsMax)));
   }
 }

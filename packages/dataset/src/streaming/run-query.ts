@@ -1,5 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { StreamReport } from "@tutti/runtime";
+import { timerMsMax } from "@tutti/stdx";
 import { callUser } from "../base/context-warnings.ts";
 import { asMaybeApplied } from "../base/dataset-error.ts";
 import { type ActiveStreams, streamLabel } from "../frame/session/active-streams.ts";
@@ -26,9 +27,6 @@ export interface QueryParts extends SequenceParts {
   /** Shows the progress to those who watch the executor. */
   readonly report: ((report: StreamReport) => void) | undefined;
 }
-
-/** Timers of Node.js cannot be longer. */
-const pauseMaxMs = 2 ** 31 - 1;
 
 /** How often the query asks sources that do not report new rows. */
 const pollMs = 100;
@@ -286,5 +284,5 @@ class RunningQuery {
 }
 
 async function pause(ms: number, signal: AbortSignal): Promise<void> {
-  await delay(Math.min(Math.max(0, ms), pauseMaxMs), undefined, { signal }).catch(() => undefined);
+  await delay(Math.min(Math.max(0, ms), timerMsMax), undefined, { signal }).catch(() => undefined);
 }

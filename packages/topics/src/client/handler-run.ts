@@ -1,5 +1,5 @@
 import { AsyncLocalStorage } from "node:async_hooks";
-import { createBackoff, isError, offAbort, onAbort, runGuarded, warnLate } from "@tutti/stdx";
+import { createBackoff, isError, offAbort, onAbort, runGuarded, warnLate, timerMsMax } from "@tutti/stdx";
 import type { VisibleRecord } from "../broker/visible-records.ts";
 import { TopicsError } from "../topics-error.ts";
 import type { Backend } from "./backend.ts";
@@ -129,7 +129,7 @@ export class HandlerRun<Value, Key> implements HandlerConsumer {
       this.#revoked.abort();
       late.resolve();
     };
-    const startTimer = (): void => void (timer = setTimeout(abandon, Math.min(shutdownTimeoutMs, 2 ** 31 - 1)));
+    const startTimer = (): void => void (timer = setTimeout(abandon, Math.min(shutdownTimeoutMs, timerMsMax)));
     if (signal.aborted) startTimer();
     else onAbort(signal, startTimer);
     const drained = new AbortController();

@@ -1,4 +1,4 @@
-import { isOutOfSpace, messageOf, processClock } from "@tutti/stdx";
+import { isOutOfSpace, messageOf, processClock, timerMsMax } from "@tutti/stdx";
 import type { LogSettings } from "../core/topic-settings.ts";
 import { PartitionState, type StoredPartitionState } from "../core/partition-state.ts";
 import { type BatchHeader, offsetAfter } from "../core/record-batch.ts";
@@ -16,7 +16,6 @@ const writeBytesMax = 8_388_608;
 /** Appends wait for the sync of a full segment. From this share of its size on, most of that work is done before. */
 const earlySyncShare = 0.5;
 const recoveryDelayMs = 250;
-const timerMsMax = 2 ** 31 - 1;
 
 export interface PartitionLogOptions {
   /** True: batches are acknowledged after a sync. */

@@ -1,4 +1,5 @@
 import { createContext as createSandbox, Script } from "node:vm";
+import { timerMsMax } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { javaRegex, type JavaRegex } from "../../plan/functions/java/java-regex.ts";
 import { parseReplacement } from "../../plan/functions/java/java-replacement.ts";
@@ -24,7 +25,7 @@ export function runUntil<T>(deadlineMs: number, run: () => T): T {
   const leftMs = deadlineMs === 0 ? regexMsMax : deadlineMs - Date.now();
   try {
     if (leftMs < 1) throw timeoutOf(deadlineMs);
-    script.runInContext(sandbox, { timeout: Math.ceil(Math.min(leftMs, 2 ** 31 - 1)) });
+    script.runInContext(sandbox, { timeout: Math.ceil(Math.min(leftMs, timerMsMax)) });
   } catch (thrown) {
     if ((thrown as { readonly code?: unknown }).code === "ERR_SCRIPT_EXECUTION_TIMEOUT") throw timeoutOf(deadlineMs);
     throw thrown;

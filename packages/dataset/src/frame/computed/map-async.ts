@@ -1,5 +1,5 @@
 import type { AnyFunction } from "@tutti/runtime";
-import { warnOnce } from "@tutti/stdx";
+import { warnOnce, timerMsMax } from "@tutti/stdx";
 import { checkCount, checkFraction, checkFunction } from "../../base/check-argument.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { optionChecker, type OptionChecker } from "../../base/option-checker.ts";
@@ -140,7 +140,7 @@ function checked(
   const { concurrency = 16, batchSize = 1_000, retriesMax = 0, retryDelayMs = 0, isRetryable, onError } = options;
   for (const [name, value] of Object.entries({ concurrency, batchSize, retriesMax }))
     if (value !== Infinity) checkCount(`${method}: ${name}`, value, name === "retriesMax" ? 0 : 1);
-  checkFraction(`${method}: retryDelayMs`, retryDelayMs, 2 ** 31 - 1);
+  checkFraction(`${method}: retryDelayMs`, retryDelayMs, timerMsMax);
   for (const name of ["timeoutMs", "callsPerSecondMax"] as const) {
     const value = options[name];
     if (value !== undefined && !(typeof value === "number" && value > 0))

@@ -1,14 +1,11 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { linkSignals, raceAbort, retry } from "@tutti/stdx";
+import { linkSignals, raceAbort, retry, timerMsMax } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { deepCopy } from "../../base/deep-copy.ts";
 import { shorten } from "../../base/shorten.ts";
 import { rowCopier } from "../../plan/value-copier.ts";
 import type { Row } from "../../values/row.ts";
 import type { AsyncCall, AsyncStep } from "./map-async.ts";
-
-/** A longer delay would make a timer fire at once. */
-const timerMsMax = 2 ** 31 - 1;
 
 /** Timers are about this late. Later calls make up for that, but not for longer pauses, which would cause a burst. */
 const timerSlackMs = 2;

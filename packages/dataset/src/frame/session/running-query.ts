@@ -1,4 +1,4 @@
-import { offAbort, onAbort, showValue, type WarningSink, withWarningSink } from "@tutti/stdx";
+import { offAbort, onAbort, showValue, type WarningSink, withWarningSink, timerMsMax } from "@tutti/stdx";
 import { contextClosed, throwIfAborted } from "../../base/aborted.ts";
 import type { ContextWarnings } from "../../base/context-warnings.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
@@ -16,9 +16,6 @@ export interface QueryCall {
   /** The work that the action is a part of. It replaces the option `signal`. */
   readonly parent?: QueryScope | undefined;
 }
-
-/** A longer delay would make a timer fire at once. */
-const delayMsMax = 2 ** 31 - 1;
 
 /** One action from its start to its end. All that it opens follows its signal. */
 export class RunningQuery {
@@ -59,7 +56,7 @@ export class RunningQuery {
     if (this.#parent.signal.aborted) this.#followCaller();
     else onAbort(this.#parent.signal, this.#followCaller);
     const timeOut = (): void => this.cancel(new DOMException("the query timed out", "TimeoutError"));
-    this.#timer = timeoutMs === undefined ? undefined : setTimeout(timeOut, Math.min(timeoutMs, delayMsMax)).unref();
+    this.#timer = timeoutMs === undefined ? undefined : setTimeout(timeOut, Math.min(timeoutMs, timerMsMax)).unref();
   }
 
   /** Resolves after `end`. */

@@ -1,4 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
+import { timerMsMax } from "@tutti/stdx";
 import { RuntimeError } from "../../runtime-error.ts";
 import type { LaunchedWorkers } from "./launcher.ts";
 
@@ -6,9 +7,6 @@ const explainEveryMs = 1_000;
 
 /** A problem that lasts this long is shown while the wait goes on. */
 const patienceMs = 10_000;
-
-/** A timer with a longer delay fires at once. */
-const delayMsMax = 2 ** 31 - 1;
 
 export interface WorkerWait {
   readonly count: number;
@@ -62,5 +60,5 @@ export async function awaitLauncher<T>(method: string, call: Promise<T>, timeout
 }
 
 function untilTimeout(timeoutMs: number, signal: AbortSignal): Promise<void> {
-  return delay(Math.min(timeoutMs, delayMsMax), undefined, { signal });
+  return delay(Math.min(timeoutMs, timerMsMax), undefined, { signal });
 }

@@ -1,4 +1,5 @@
 import type { EventEmitter } from "eventemitter3";
+import { timerMsMax } from "@tutti/stdx";
 import { createJobEmitter } from "../../executor/job-emitter.ts";
 import type { JobEvents } from "../../core/job-events.ts";
 import type { BlobName, JobOutcome, LoggedEnd, LoggedJob } from "../../core/master-state.ts";
@@ -22,9 +23,6 @@ import type { SentJob } from "../wire/driver-messages.ts";
 import { loggedFailure, type JobProgress } from "./job-progress.ts";
 import type { JobStageReport } from "../wire/master-report.ts";
 import { runLoggedJob, type LoggedRunParts } from "./run-logged-job.ts";
-
-/** Longest delay of a timer. */
-const timerMsMax = 2 ** 31 - 1;
 
 export interface DetachedOptions {
   /** Maximum size of a result. */
