@@ -6,7 +6,7 @@ import {
   type ScanRequest,
   type TableFile,
 } from "@tutti/dataset";
-import { listDataFiles, withoutUncommitted, parseType, prunePartitions } from "@tutti/dataset/tables";
+import { listTableFiles, parseType, prunePartitions } from "@tutti/dataset/tables";
 import { warnOnce } from "@tutti/stdx";
 import {
   getPartitionNames,
@@ -20,8 +20,6 @@ import {
 import { checkReadable, formatOf, unsupported } from "./table-format.ts";
 
 const nullPartition = "__HIVE_DEFAULT_PARTITION__";
-/** Partitions whose directories are listed at once. */
-const listingsAtOnce = 16;
 /** Hadoop's codecs that the engine lacks. It would read their bytes as text. */
 const otherCodecs = /\.(snappy|bz2|deflate|lz4|lzo|lzo_deflate)$/;
 
@@ -51,26 +49,31 @@ async function planScan(scanned: ScannedTable, request: ScanRequest): Promise<Fi
   const { table, address } = scanned;
   const { filters, signal } = request;
   if (table.partitionColumns.length === 0)
-    return {
-      files: await withoutUncommitted(await filesOf({ values: [], storage: table.storage }, scanned, request), signal),
-    };
+    return { files: await filesOf([{ values: [], storage: table.storage }], scanned, request) };
   // The metastore's own filters would need values in their text, and compare by the collation of its database.
   const names = await getPartitionNames({ ...address, signal });
   const { kept, ...pushdown } = prunePartitions(names, table.partitionColumns.map(fieldOf), filters);
   const partitions = await getPartitions({ ...address, signal }, kept);
-  const lists: (readonly TableFile[])[] = [];
-  for (let first = 0; first < partitions.length; first += listingsAtOnce) {
-    const some = partitions.slice(first, first + listingsAtOnce);
-    lists.push(...(await Promise.all(some.map((partition) => filesOf(partition, scanned, request)))));
-  }
-  return { files: await withoutUncommitted(lists.flat(), signal), ...pushdown };
+  return { files: await filesOf(partitions, scanned, request), ...pushdown };
 }
 
 async function filesOf(
+  partitions: readonly Partition[],
+  scanned: ScannedTable,
+  request: ScanRequest,
+): Promise<readonly TableFile[]> {
+  const readers = partitions.map((partition) => readerOf(partition, scanned, request));
+  const locations = partitions.map(({ storage }) => storage.location.replace(/^file:(\/\/(?=\/))?/, ""));
+  const lists = await listTableFiles(locations, request.signal);
+  return readers.flatMap((describe, index) => describe(lists[index]));
+}
+
+/** Checks that a partition can be read. Returns the function that describes its files, or a missing directory. */
+function readerOf(
   { values, storage }: Partition,
   { name, table }: ScannedTable,
-  { columns, signal }: ScanRequest,
-): Promise<readonly TableFile[]> {
+  { columns }: ScanRequest,
+): (files: readonly string[] | undefined) => readonly TableFile[] {
   const format = formatOf(name, table, storage);
   for (const column of [...table.storage.columns, ...table.partitionColumns]) {
     const isReadable = parseType(column.type) !== undefined && (format === "parquet" || column.type !== "binary");
@@ -84,15 +87,16 @@ async function filesOf(
       values[index] === nullPartition ? null : (values[index] ?? null),
     ]),
   );
-  const files = await listDataFiles(storage.location.replace(/^file:(\/\/(?=\/))?/, ""), signal);
-  if (files === undefined)
-    warnOnce(
-      "TUTTI_DROPPED_DATA",
-      `${storage.location} is in the Hive metastore but does not exist, so it is read as empty`,
-    );
-  return (files ?? []).map((path) => {
-    if (format !== "parquet" && otherCodecs.test(path))
-      throw unsupported(name, `has the file ${path} in another compression than gzip or zstd`);
-    return { path, format, constants };
-  });
+  return (files) => {
+    if (files === undefined)
+      warnOnce(
+        "TUTTI_DROPPED_DATA",
+        `${storage.location} is in the Hive metastore but does not exist, so it is read as empty`,
+      );
+    return (files ?? []).map((path) => {
+      if (format !== "parquet" && otherCodecs.test(path))
+        throw unsupported(name, `has the file ${path} in another compression than gzip or zstd`);
+      return { path, format, constants };
+    });
+  };
 }

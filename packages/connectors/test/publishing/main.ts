@@ -1,7 +1,7 @@
 // Runs each writer of files in each kind of place, under strace: `npm run test:stress -- publishing`. Needs Linux.
-// The temporary directory ignores case in all of them.
-//   --sample      a few writers in each place
-//   --only TEXT   the checks whose names contain the text, such as "Delta on an ordinary disk"
+// The temporary directory ignores case in all of them. Then it runs each reader at each point at which a writer can be killed.
+//   --sample      a few writers in each place, and every third kill point of some
+//   --only TEXT   the checks whose names contain the text, such as "Delta on an ordinary disk" or "killed append"
 import { strict as assert } from "node:assert";
 import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync } from "node:fs";
@@ -18,16 +18,24 @@ process.on("exit", () => rmSync(folder, { recursive: true }));
 for (const name of ["folded/tmp", "traced"]) mkdirSync(`${folder}/${name}`, { recursive: true });
 execFileSync("cc", ["-shared", "-fPIC", "-o", `${folder}/volumes.so`, `${import.meta.dirname}/volumes.c`, "-ldl"]);
 
+// Outside of a namespace, root may write to read-only directories.
+const asUser = process.getuid?.() === 0 ? ["unshare", "--user"] : [];
+const node = [process.execPath, "--conditions=@tutti/source"];
 const command = [
   ["-f", "--seccomp-bpf", "-y", "-s0", "-e", `trace=${tracedCalls}`, "-o", "trace"],
-  // Outside of a namespace, root may write to read-only directories.
-  process.getuid?.() === 0 ? ["unshare", "--user"] : [],
+  asUser,
   ["env", `LD_PRELOAD=${folder}/volumes.so`, `TMPDIR=${folder}/folded/tmp`, "UV_USE_IO_URING=0"],
-  [process.execPath, "--conditions=@tutti/source", `${import.meta.dirname}/run-contract.ts`, sample ? "sample" : only],
+  [...node, `${import.meta.dirname}/run-contract.ts`, sample ? "sample" : only],
 ];
-const output = execFileSync("strace", command.flat(), { cwd: folder, encoding: "utf8" });
 const tally = createTally();
-for (const [name, problem] of JSON.parse(output) as [string, string | null][]) tally.record(name, problem ?? undefined);
+for (const [program = "", ...args] of [
+  ["strace", ...command.flat()],
+  [...asUser, ...node, "--no-warnings", `${import.meta.dirname}/run-kills.ts`, sample ? "sample" : only],
+]) {
+  const output = execFileSync(program, args, { cwd: folder, encoding: "utf8" });
+  for (const [name, problem] of JSON.parse(output) as [string, string | null][])
+    tally.record(name, problem ?? undefined);
+}
 
 const trace = readFileSync(`${folder}/trace`, "utf8");
 const { acknowledgedCount, late, unordered } = judgeTrace(trace, `${folder}/traced`);

@@ -6,21 +6,12 @@ import path from "node:path";
 import { createContext, DatasetError } from "@tutti/dataset";
 import { forgetWarnings } from "@tutti/stdx";
 import { collectWarnings } from "@tutti/testkit";
-import { serveObjects } from "../../../dataset/test/files/s3/serve-objects.ts";
+import { openBucket } from "./open-bucket.ts";
 import { cases, places, type Place } from "./places.ts";
 import { writers, type Trial, type Visit, type Writer } from "./writers.ts";
 
 const [choice = ""] = process.argv.slice(2);
-const store = await serveObjects();
-for (const name of Object.keys(process.env)) if (name.startsWith("AWS_")) delete process.env[name];
-Object.assign(process.env, {
-  AWS_ENDPOINT_URL: store.address,
-  AWS_EC2_METADATA_DISABLED: "true",
-  AWS_ACCESS_KEY_ID: "key-id",
-  AWS_SECRET_ACCESS_KEY: "secret",
-  AWS_CONFIG_FILE: "none",
-  AWS_SHARED_CREDENTIALS_FILE: "none",
-});
+const store = await openBucket();
 
 const linesOf = (rows: readonly object[]): string[] => (rows as Visit[]).map(({ n, town }) => `${n} ${town}`).sort();
 

@@ -4,10 +4,10 @@ import { throwIfAborted } from "../base/aborted.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import type { FileEntry, FileStatus } from "./file-access.ts";
 import { localFiles } from "./local-files.ts";
-import { entryName, isRemote, locate, plainName, withMainScheme } from "./location.ts";
+import { entryName, isRemote, locate, plainName, withMainScheme, type Location } from "./location.ts";
 import { parsePartitionName } from "./paths/partition-name.ts";
 import { isHidden } from "./paths/select-files.ts";
-import { findUncommitted } from "./commits/write-markers.ts";
+import { joinPath } from "./paths/join-path.ts";
 
 /** Returns the one spelling of a name. A relative name starts at `base`. */
 export function absoluteName(name: string, base: string = process.cwd()): string {
@@ -90,46 +90,20 @@ export async function treeOf(
   return { files, directories };
 }
 
-/** Returns the files with rows below the location of a Hive table or partition. undefined: the location does not exist. */
-export async function listDataFiles(
-  location: string,
-  signal: AbortSignal | undefined,
-): Promise<readonly string[] | undefined> {
-  const below = async (
-    name: string,
-    status: Pick<FileStatus, "kind" | "bytes"> | undefined,
-  ): Promise<readonly string[]> => {
+/** Returns the files with rows below the location of a Hive table or partition, also uncommitted ones. undefined: it does not exist. */
+export async function dataFilesIn({ files, path: root, nameOf }: Location): Promise<readonly string[] | undefined> {
+  const below = async (name: string, status: FileStatus | undefined): Promise<readonly string[]> => {
     // A file that has just vanished stays in the list, so that its reader notices.
-    if (status?.kind !== "directory") return status?.bytes === 0 ? [] : [name];
+    if (status?.kind !== "directory") return status?.bytes === 0 ? [] : [nameOf(name)];
     const lists: (readonly string[])[] = [];
-    for (const entry of (await entriesOf(name, signal)).filter((one) => !isHidden(one))) {
-      const inner = entryName(name, entry.name);
-      lists.push(await below(inner, entry.status ?? (await statusOf(inner, signal))));
+    for (const entry of ((await unlessMissing(files.list(name))) ?? []).filter((one) => !isHidden(one))) {
+      const inner = joinPath(name, entry.name);
+      lists.push(await below(inner, entry.status ?? (await files.look(inner))));
     }
     return lists.flat().sort();
   };
-  const status = await statusOf(location, signal);
-  return status && (await below(location, status));
-}
-
-/**
- * Removes the files of unfinished appends from the listed files of a table.
- * @internal
- */
-export async function withoutUncommitted<Listed extends { readonly path: string }>(
-  listed: readonly Listed[],
-  signal: AbortSignal | undefined,
-): Promise<readonly Listed[]> {
-  const places = listed.map((file) => ({ ...locate(file.path), file }));
-  const lists = await inParallel(
-    Map.groupBy(places, ({ files }) => files),
-    ([store, own]) => {
-      const [files, names] = [store.withSignal?.(signal) ?? store, own.map((place) => place.path)];
-      return files.uncommittedAmong?.(names) ?? findUncommitted(files, names);
-    },
-  );
-  const uncommitted = new Set(lists.flat());
-  return places.filter((place) => !uncommitted.has(place.path)).map(({ file }) => file);
+  const status = await files.look(root);
+  return status && (await below(root, status));
 }
 
 /** Returns the directories `a=1/b=2` of these columns, relative to the root. */

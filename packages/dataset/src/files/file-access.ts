@@ -12,25 +12,8 @@ export interface FileAccess {
   readonly realName?: (name: string) => Promise<string>;
   /** Joins a directory and a name below it. undefined: `joinPath` does, because empty parts of a name mean nothing. */
   readonly join?: (directory: string, name: string) => string;
-  /**
-   * Returns the files below a partition directory that a commit of its table excludes, relative to the directory. Only stores that publish
-   * the files of a commit one by one have it.
-   */
-  readonly surplusIn?: (directory: string) => Promise<readonly string[]>;
-  /** Returns those of some listed files that such a commit is still adding. Rejects if an overwrite excludes one of them. */
-  readonly uncommittedAmong?: (names: readonly string[]) => Promise<readonly string[]>;
-  /**
-   * Returns the entries of a directory under "". While a commit changes inner directories, `list` rejects, and this adds their committed
-   * entries as `listBelow` does.
-   */
-  readonly listCommitted?: (directory: string) => Promise<ReadonlyMap<string, readonly FileEntry[]>>;
   /** Returns the direct entries of a directory, in no order. A store may leave out the names up to `after`. */
   list(directory: string, options?: { readonly after: string }): Promise<readonly FileEntry[]>;
-  /**
-   * Returns what `list` would return for a directory and those below it, by their names relative to it. Omits directories that are being
-   * written. Only stores that list a whole tree in one request have it.
-   */
-  readonly listBelow?: (directory: string) => Promise<ReadonlyMap<string, readonly FileEntry[]>>;
   /**
    * Returns the names below a directory that match a glob, relative to the directory and in no order.
    * A store without globs of its own lists the directories with `lister`.

@@ -1,19 +1,16 @@
 import path from "node:path";
-import { isDeepStrictEqual } from "node:util";
 import { inParallel, warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
-import { commitLogName, settleOutput } from "./commits/log/replace-partitions.ts";
+import { identifyWrites, readCommitted } from "./commits/read-committed.ts";
 import type { FileAccess, FileVersion } from "./file-access.ts";
 import { findTableAbove } from "./find-table.ts";
-import { listOnce } from "./list-once.ts";
-import { isRemote, locate, type Location } from "./location.ts";
+import { locate, type Location } from "./location.ts";
 import type { PartitionValue } from "./paths/partition-name.ts";
 import { partitionOf, selectFiles, type Selection, type SelectOptions } from "./paths/select-files.ts";
 import { sinkLogName } from "./paths/sink-log.ts";
 import { isTableData } from "./paths/table-format.ts";
 import { pathIn, withListing } from "./with-listing.ts";
 import { withoutAliases } from "./without-aliases.ts";
-import { findUncommitted, identifyWrites } from "./commits/write-markers.ts";
 
 /** A file to read, with its status when it was found. */
 export interface FoundFile extends FileVersion {
@@ -94,57 +91,30 @@ interface Found {
   readonly skipped: readonly string[];
 }
 
-/** Repeats the search until a commit in progress excludes the same files before and after it. */
 async function search(pattern: string, options: FindOptions): Promise<Found> {
-  let lastCommit: string | undefined;
-  for (let before: readonly string[] = []; ;) {
-    const { root, ...found } = await searchOnce(pattern, options);
-    const commit = root && (await lastCommitOf(root, options.signal));
-    if (commit !== lastCommit) {
-      lastCommit = commit;
-      continue;
-    }
-    const surplus = (await root?.files.surplusIn?.(root.path)) ?? [];
-    if (root === undefined || surplus.length + before.length === 0) return found;
-    if (isDeepStrictEqual(surplus, before)) {
-      const excluded = new Set(surplus.map((name) => root.nameOf(pathIn(root, name))));
-      return { ...found, files: found.files.filter((file) => !excluded.has(file.path)) };
-    }
-    before = surplus;
-  }
+  const { found, isCommitted } = await readCommitted((open) => searchIn(open(pattern), pattern, options), {
+    reach: "partitions",
+    signal: options.signal,
+  });
+  return { ...found, files: found.files.filter((file) => isCommitted(file.path)) };
 }
 
-/** Returns the last dynamic overwrite of a directory, or of the local output of which it is a partition. */
-async function lastCommitOf(
-  { files, path: directory, nameOf }: Location,
-  signal: AbortSignal | undefined,
-): Promise<string | undefined> {
-  if (!isRemote(nameOf(directory)))
-    return await settleOutput(path.resolve(directory).replace(/(?:[/\\][^/\\=]+=[^/\\]*)+$/, ""), signal);
-  // The search has made this listing, unless the store has none.
-  const entries = await files.list(directory).catch(() => []);
-  return entries.some(({ name }) => name === commitLogName) ? await settleOutput(nameOf(directory), signal) : undefined;
-}
-
-/** `root` is the directory that was listed. undefined: the path names a file. */
-async function searchOnce(
+async function searchIn(
+  place: Location,
   pattern: string,
   { isRecursive = false, isRaw = false, identifiesWrites = false, signal }: FindOptions,
-): Promise<Found & { readonly root?: Location }> {
-  const place = locate(pattern, signal);
-  const named = await place.files.look(place.path);
+): Promise<Found> {
+  const { files } = place;
+  const named = await files.look(place.path);
   if (named?.kind === "file") {
     const one = [{ ...named, path: pattern, partition: [] }];
     // Web servers list no directories.
-    return {
-      files: identifiesWrites && !/^https?:/i.test(pattern) ? await withWriteIds(place.files, one) : one,
-      skipped: [],
-    };
+    const hasMarkers = identifiesWrites && !/^https?:/i.test(pattern);
+    return { files: hasMarkers ? await withWriteIds(locate(pattern, signal).files, one) : one, skipped: [] };
   }
-  const files = { ...place.files, list: listOnce(place.files, { readsPartitions: named !== undefined }) };
   const { directory, glob } =
     named?.kind === "directory" ? { directory: place.path, glob: undefined } : await expand(files, place.path);
-  const root = { ...place, files, path: directory };
+  const root = { ...place, path: directory };
   const selection = await withListing(root, (listing) => selectFiles(listing, { glob, isRecursive, isRaw }));
   const nameOf = (name: string): string => place.nameOf(pathIn(root, name));
   if (!isRaw) await checkLogs(selection, root);
@@ -155,24 +125,12 @@ async function searchOnce(
       `${pattern} does not exist, and matches no files${/(?:^|\/)[_.][^/]*[*?]/.test(pattern) ? "; wildcards skip names that start with _ or a dot" : ""}`,
     );
   }
-  const names = selection.files.map(({ name }) => pathIn(root, name));
-  // An append may have ended or begun during the listing, so its marker counts in that listing and in a new one.
-  const uncommitted = new Set([
-    ...(await findUncommitted(files, names)),
-    ...(await findUncommitted(place.files, names)),
-  ]);
   const statuses = await inParallel(await withoutAliases(selection.files, root), async ({ name, entry, partition }) => {
-    const status = uncommitted.has(pathIn(root, name))
-      ? undefined
-      : (entry.status ?? (await files.look(pathIn(root, name))));
+    const status = entry.status ?? (await files.look(pathIn(root, name)));
     return status && { ...status, path: nameOf(name), partition };
   });
   const found: readonly FoundFile[] = statuses.filter((file) => file !== undefined);
-  return {
-    files: identifiesWrites ? await withWriteIds(files, found) : found,
-    skipped: selection.skipped.map(nameOf),
-    root,
-  };
+  return { files: identifiesWrites ? await withWriteIds(files, found) : found, skipped: selection.skipped.map(nameOf) };
 }
 
 async function withWriteIds(files: FileAccess, found: readonly FoundFile[]): Promise<readonly FoundFile[]> {

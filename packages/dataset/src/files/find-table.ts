@@ -10,6 +10,8 @@ import { tableFormatOf, tableMarkers, type TableFormat } from "./paths/table-for
 import type { SaveMode } from "./save-mode.ts";
 import { withListing } from "./with-listing.ts";
 
+type Place = Omit<Location, "outputs">;
+
 export interface FoundTable {
   /** The root of the table, with its scheme. */
   readonly directory: string;
@@ -17,7 +19,7 @@ export interface FoundTable {
 }
 
 /** Finds the table of which a directory is a partition or, in Iceberg, the directory `data`. undefined: there is none. */
-export async function findTableAbove(place: Location): Promise<FoundTable | undefined> {
+export async function findTableAbove(place: Place): Promise<FoundTable | undefined> {
   const name = path.basename(place.path);
   if (name !== "data" && parsePartitionName(name) === undefined) return undefined;
   const parent = { ...place, path: path.dirname(place.path) };
@@ -32,7 +34,7 @@ export async function findTableAbove(place: Location): Promise<FoundTable | unde
 }
 
 /** Looks only for the markers of tables, because a directory may have very many entries. */
-async function findTableAt(place: Location): Promise<FoundTable | undefined> {
+async function findTableAt(place: Place): Promise<FoundTable | undefined> {
   const { files, path: root, nameOf } = place;
   const markerOf = async (name: string): Promise<readonly FileEntry[]> =>
     (await files.look(joinPath(root, name)))?.kind === "directory" ? [{ name, kind: "directory" }] : [];
@@ -43,7 +45,7 @@ async function findTableAt(place: Location): Promise<FoundTable | undefined> {
 }
 
 /** Rejects a write that would damage a table, or whose rows the readers of a commit log would not see. */
-export async function checkOutput(place: Location, mode: SaveMode): Promise<void> {
+export async function checkOutput(place: Place, mode: SaveMode): Promise<void> {
   const changesOutput =
     (mode === "append" || mode === "overwrite") && (await lookAtOutput(place.files, place.path))?.kind === "directory";
   const table = (changesOutput ? await findTableAt(place) : undefined) ?? (await findTableAbove(place));

@@ -6,6 +6,7 @@ import { DatasetError } from "../base/dataset-error.ts";
 import { shorten } from "../base/shorten.ts";
 import { azureService } from "./azure/azure-service.ts";
 import { commitByCopy } from "./commits/claim/commit-by-copy.ts";
+import { withClaims } from "./commits/claim/list-claimed.ts";
 import type { ObjectService } from "./buckets/object-service.ts";
 import { createObjectStore } from "./buckets/object-store.ts";
 import { commitByRename } from "./commits/rename/commit-by-rename.ts";
@@ -15,14 +16,14 @@ import { defaultHost, nameNodesOf } from "./hdfs/hadoop-configuration.ts";
 import { hdfsFiles } from "./hdfs/hdfs-files.ts";
 import { httpFiles } from "./http/http-files.ts";
 import { localFiles } from "./local-files.ts";
-import type { OutputCommitter } from "./commits/output-committer.ts";
+import type { CommitProtocol } from "./commits/commit-protocol.ts";
 import { joinPath } from "./paths/join-path.ts";
 import { s3Service } from "./s3/s3-service.ts";
 
 /** The store that holds a name, and the path of the name in that store. */
 export interface Location {
   readonly files: FileAccess;
-  readonly outputs: OutputCommitter;
+  readonly outputs: CommitProtocol;
   readonly path: string;
   /** Returns the name of another path in this store, with its scheme, so that every machine finds the same store. */
   readonly nameOf: (path: string) => string;
@@ -53,7 +54,7 @@ const remote: Readonly<Record<string, Store>> = {
 
 function copying(service: ObjectService): Store {
   const files = createObjectStore(service);
-  return { files, outputs: commitByCopy(files) };
+  return { files: withClaims(files), outputs: commitByCopy(files) };
 }
 
 function renaming(files: FileAccess): Store {

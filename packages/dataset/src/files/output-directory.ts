@@ -4,10 +4,13 @@ import { reportingAbort, throwIfAborted } from "../base/aborted.ts";
 import { attemptName } from "./attempt-name.ts";
 import { checkOutput } from "./find-table.ts";
 import { entryName, locate, type Location } from "./location.ts";
-import type { OutputPart } from "./commits/output-committer.ts";
+import type { OutputCommitter, OutputPart } from "./commits/output-committer.ts";
 import { cleanUp } from "./publish/clean-up.ts";
 import { openWriter } from "./read-file.ts";
 import type { SaveMode } from "./save-mode.ts";
+
+/** The name of an output, or its location with a committer of its own. */
+export type OutputPlace = string | (Omit<Location, "outputs"> & { readonly outputs: OutputCommitter });
 
 /** One part of an output directory, while a task writes it. */
 export interface PartFile {
@@ -44,7 +47,7 @@ export function partName(index: number): string {
  * directory has its scheme, so that tasks on any machine find it. undefined: the output exists, and the mode is `ignore`.
  */
 export async function writeDirectory<W extends { readonly parts: readonly OutputPart[] }>(
-  output: string | Location,
+  output: OutputPlace,
   mode: SaveMode,
   write: (pending: string) => Promise<W>,
   scope: QueryScope,

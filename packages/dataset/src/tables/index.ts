@@ -29,7 +29,7 @@ export { avroRecords } from "./avro-records.ts";
 export { isOnSpark } from "./is-on-spark.ts";
 export { sinkContract, type SinkContractStore } from "./sink-contract.ts";
 export { sourceContract } from "./source-contract.ts";
-export { listDataFiles, withoutUncommitted } from "../files/directory-tree.ts";
+export { listDataFiles, listTableFiles, withoutUncommitted } from "../files/table-files.ts";
 export { prunePartitions, type KeptPartitions } from "../frame/tables/hive-partitions.ts";
 export {
   constantRange,

@@ -1,8 +1,10 @@
 import { isDeepStrictEqual } from "node:util";
-import { inParallel, warnOnce } from "@tutti/stdx";
+import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import { QueryScope } from "../base/query-scope.ts";
-import { listDataFiles, withoutUncommitted } from "../files/directory-tree.ts";
+import { afterSteps } from "../files/commits/log/after-steps.ts";
+import type { FileStep } from "../files/commits/log/file-steps.ts";
+import { listTableFiles } from "../files/table-files.ts";
 import { prunePartitions } from "../frame/tables/hive-partitions.ts";
 import { planOfSource } from "../frame/tables/source-scan.ts";
 import type { FileScan, OpenTable, ScanRequest, TableFile } from "../frame/tables/table-source.ts";
@@ -58,22 +60,26 @@ function scannedSchema({ columns, partitionBy, format: { provider } }: StoredTab
 }
 
 async function openStored(warehouse: Warehouse, key: string, signal: AbortSignal | undefined): Promise<OpenTable> {
-  const load = (): Promise<StoredTable> =>
-    warehouse.transact((catalog) => catalog.require(key, "table"), QueryScope.ofCaller(signal));
-  const table = await load();
+  const load = (): Promise<{ readonly table: StoredTable; readonly unfinished: readonly FileStep[] }> =>
+    warehouse.transact(
+      async ({ require, unfinished }) => ({ table: await require(key, "table"), unfinished }),
+      QueryScope.ofCaller(signal),
+    );
+  const { table, unfinished } = await load();
   if (isDelta(table)) throw new DatasetError("schema-mismatch", `${key} has become a Delta table; read it again`);
   /** undefined: a later commit has done more than adding files. */
   const laterAppends = async (): Promise<readonly string[] | undefined> => {
-    const { commits } = await load();
+    const { commits } = (await load()).table;
     const count = commits.indexOf(table.commits[0] ?? "");
     return count < 0 ? undefined : commits.slice(0, count);
   };
   return {
     schema: scannedSchema(table),
     listLengthMax: 10_000,
-    isOutdated: async () => (await laterAppends()) === undefined,
+    // Another process may have moved the staged files of the unfinished commit.
+    isOutdated: async () => unfinished.length > 0 || (await laterAppends()) === undefined,
     async scan({ filters }) {
-      const listed = await listTable(warehouse, table, { filters, signal });
+      const listed = await listTable(warehouse, table, { filters, signal, unfinished });
       const later = await laterAppends();
       if (later === undefined)
         throw new DatasetError("not-found", `other writers keep replacing the files of ${key}; try again`);
@@ -96,7 +102,11 @@ export function isDelta({ format }: Pick<StoredTable, "format">): boolean {
 async function listTable(
   warehouse: Warehouse,
   table: StoredTable,
-  { filters, signal }: Pick<ScanRequest, "filters" | "signal">,
+  {
+    filters,
+    signal,
+    unfinished = [],
+  }: Pick<ScanRequest, "filters" | "signal"> & { readonly unfinished?: readonly FileStep[] },
 ): Promise<FileScan> {
   const { partitionBy } = table;
   const { kept, ...pushdown } =
@@ -105,9 +115,10 @@ async function listTable(
       : prunePartitions(Object.keys(table.partitions).sort(), schemaOfColumns(partitionColumnsOf(table)), filters);
   const columns = table.columns.map(({ name }) => name).filter((name) => !partitionBy.includes(name));
   const format = table.format.provider === "textfile" ? { ...textFormatOfTable(table), columns } : "parquet";
-  const lists = await inParallel(kept, async (partition) => {
-    const directory = directoryOfPartition(warehouse, table, partition);
-    const names = await listDataFiles(directory, signal);
+  const directories = kept.map((partition) => directoryOfPartition(warehouse, table, partition));
+  const listed = await afterSteps(unfinished, directories, await listTableFiles(directories, signal));
+  const lists = kept.map((partition, index) => {
+    const [directory, names] = [directories[index], listed[index]];
     if (names === undefined && table.isExternal)
       warnOnce("TUTTI_DROPPED_DATA", `${directory} is in the catalog but does not exist, so it is read as empty`);
     const constants = Object.fromEntries(valuesOfPartition(table, partition));
@@ -120,5 +131,5 @@ async function listTable(
       "unreadable",
       `${packed.path} has another compression than gzip or zstd, which is not supported`,
     );
-  return { files: await withoutUncommitted(lists.flat(), signal), ...pushdown };
+  return { files: lists.flat(), ...pushdown };
 }

@@ -7,6 +7,7 @@ import { CommitLog, type LogTransaction } from "../files/commits/log/commit-log.
 import { absoluteName, isWithin, realName, relativeName, removeName } from "../files/directory-tree.ts";
 import { directoriesOf, type FileStep } from "../files/commits/log/file-steps.ts";
 import { createVersioned, readVersioned } from "../files/commits/log/numbered-versions.ts";
+import { noticeSteps } from "../files/commits/log/step-notices.ts";
 import { entryName } from "../files/location.ts";
 import type { FrameSession } from "../frame/session/frame-session.ts";
 import type { CommandCall, CommandContext } from "../frame/sql/session/command-runner.ts";
@@ -15,10 +16,16 @@ import { unreadableBySql } from "../frame/sql/spark-sql-inputs.ts";
 import { suggest } from "../plan/nearest-names.ts";
 import type { Query } from "../plan/parse/syntax-tree.ts";
 import type { PlanNode } from "../plan/plan-node.ts";
-import { implicitDatabase, keyText, type CatalogEntry, type CatalogObject } from "./catalog-objects.ts";
+import {
+  implicitDatabase,
+  keyText,
+  type CatalogEntry,
+  type CatalogObject,
+  type StoredTable,
+} from "./catalog-objects.ts";
 
 /** One transaction on the catalog. */
-export interface CatalogTransaction extends Pick<LogTransaction<CatalogEntry>, "addSteps"> {
+export interface CatalogTransaction extends Pick<LogTransaction<CatalogEntry>, "addSteps" | "unfinished"> {
   readonly get: (key: string) => Promise<CatalogObject | undefined>;
   /** Like `get`. Throws if the key is missing, or has another kind. */
   readonly require: <Kind extends CatalogObject["kind"]>(
@@ -28,6 +35,15 @@ export interface CatalogTransaction extends Pick<LogTransaction<CatalogEntry>, "
   /** undefined removes the key. */
   readonly put: (key: string, object: CatalogObject | undefined) => Promise<void>;
   readonly keys: (test: (entry: CatalogEntry, key: string) => boolean) => readonly string[];
+}
+
+/** The effects of a transaction outside of the log. */
+interface CatalogChanges {
+  /** The files of the objects that it replaces. */
+  readonly replaced: string[];
+  /** The directories of the tables that it changes. */
+  readonly directories: (readonly string[])[];
+  readonly steps: (readonly FileStep[])[];
 }
 
 const cachedObjectsMax = 100;
@@ -91,19 +107,21 @@ export class Warehouse {
       void (await inParallel(directoriesOf(steps), (name) => this.checkPermitted(name)));
     const log = new CommitLog<CatalogEntry>({ root, directory: this.resolve("_catalog/log"), checkSteps });
     let replaced: string[] = [];
-    const result = await log.transact(
-      (transaction) => work(this.#catalogOf(transaction, signal, (replaced = []))),
-      scope,
-    );
+    const result = await log.transact(async (transaction) => {
+      const changes: CatalogChanges = { replaced: (replaced = []), directories: [], steps: [] };
+      const outcome = await work(this.#catalogOf(transaction, signal, changes));
+      const steps = changes.steps.flat();
+      transaction.addSteps([...steps, ...noticeSteps(changes.directories.flat(), steps)]);
+      return outcome;
+    }, scope);
     await Promise.allSettled(replaced.map(removeName));
     return result;
   }
 
-  /** Adds the files of the objects that the transaction replaces to `replaced`. */
   #catalogOf(
     log: LogTransaction<CatalogEntry>,
     signal: AbortSignal | undefined,
-    replaced: string[] = [],
+    { replaced, directories, steps }: CatalogChanges = { replaced: [], directories: [], steps: [] },
   ): CatalogTransaction {
     const keys: CatalogTransaction["keys"] = (test) =>
       log.select((entries) => entries.flatMap(([key, entry]) => (test(entry, key) ? [key] : [])));
@@ -118,7 +136,8 @@ export class Warehouse {
     return {
       get,
       keys,
-      addSteps: log.addSteps,
+      unfinished: log.unfinished,
+      addSteps: (more) => void steps.push(more),
       require: async (key, ...kinds) => {
         const [found, wanted]: [CatalogObject | undefined, readonly string[]] = [await get(key), kinds];
         if (found !== undefined && wanted.includes(found.kind)) return found as never;
@@ -140,6 +159,8 @@ export class Warehouse {
       put: async (key, object) => {
         const [old, file] = [await log.get(key), randomUUID()];
         if (old !== undefined) replaced.push(this.#fileOf(old.file));
+        for (const one of [old && (await get(key)), object])
+          if (one?.kind === "table") directories.push(this.#directoriesOf(one));
         if (object === undefined) return log.set(key, undefined);
         log.drafts.push(this.#fileOf(file));
         await createVersioned(this.#fileOf(file), this.#remember(file, object));
@@ -154,6 +175,14 @@ export class Warehouse {
         });
       },
     };
+  }
+
+  /** Returns the directory of a table, and those of its partitions that lie elsewhere. */
+  #directoriesOf({ location, partitions }: StoredTable): readonly string[] {
+    const scattered = Object.values(partitions).flatMap((own) =>
+      own === null || isWithin(own, location) ? [] : [own],
+    );
+    return [location, ...scattered].map((one) => this.resolve(one));
   }
 
   #remember(file: string, object: CatalogObject): CatalogObject {
@@ -185,6 +214,7 @@ const emptyLog: LogTransaction<CatalogEntry> = {
   set: () => undefined,
   addSteps: () => undefined,
   drafts: [],
+  unfinished: [],
 };
 
 /** A command in a warehouse. */

@@ -66,7 +66,9 @@ export async function committerOf(job: CommandJob, change: TableChange): Promise
   const directory = warehouse.resolve(change.table.location);
   await warehouse.checkWritable(directory);
   const reads = job.query.scope.collectReads({ isRetained: false });
-  return commitStaged(directory, (staged) =>
+  const isSettled = (): Promise<boolean> =>
+    warehouse.transact(async (catalog) => (await catalog.get(key), catalog.unfinished.length === 0), job.query.scope);
+  return commitStaged(directory, isSettled, (staged) =>
     warehouse.transact(async (catalog) => {
       const current = await catalog.get(key);
       if (scope !== "append" && current?.kind === "table") await checkReads(key, current, reads);

@@ -1,6 +1,6 @@
 import type { QueryScope } from "../../base/query-scope.ts";
-import { locate, type Location } from "../../files/location.ts";
-import { writeDirectory } from "../../files/output-directory.ts";
+import { locate } from "../../files/location.ts";
+import { writeDirectory, type OutputPlace } from "../../files/output-directory.ts";
 import { writeFile } from "../../files/output-file.ts";
 import type { SaveTarget } from "../../frame/session/frame-engine.ts";
 import type { Schema } from "../../plan/data-type.ts";
@@ -26,6 +26,6 @@ export async function checkSave(schema: Schema, target: SaveTarget, scope: Query
 }
 
 /** Returns the output directory of a target, with its own committer if it has one. */
-export function committedPlace({ directory, committer }: SaveTarget, { signal }: QueryScope): string | Location {
+export function committedPlace({ directory, committer }: SaveTarget, { signal }: QueryScope): OutputPlace {
   return committer === undefined ? directory : { ...locate(directory, signal), outputs: committer };
 }

@@ -1,6 +1,5 @@
 import { randomUUID } from "node:crypto";
 import path from "node:path";
-import { isDeepStrictEqual } from "node:util";
 import { inParallel, warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { FileAccess, FileEntry, FileStatus } from "../file-access.ts";
@@ -8,16 +7,13 @@ import { createHttpReader } from "../http/http-reader.ts";
 import { matchByListing } from "../match-by-listing.ts";
 import { uniqueName } from "../part-names.ts";
 import { childOf } from "../paths/listing.ts";
-import { partitionsUpFrom } from "../paths/partition-name.ts";
 import { namingFailures } from "../unreachable.ts";
 import { writeIf } from "./conditional-write.ts";
 import { splitName, type Copy, type ObjectService, type PageRequest, type Signal } from "./object-service.ts";
 import { createObjectWriter } from "./object-writer.ts";
-import { findClaim, isClaim, isPending, type OutputState } from "../commits/claim/output-claim.ts";
+import type { EntryTree } from "../commits/commit-protocol.ts";
 import { isDenied } from "./store-failure.ts";
 import { withBody } from "./store-request.ts";
-
-type Tree = ReadonlyMap<string, readonly FileEntry[]>;
 
 /** The objects of a service, as files and directories. */
 export interface ObjectStore extends FileAccess {
@@ -25,6 +21,8 @@ export interface ObjectStore extends FileAccess {
   readonly withSignal: (signal: Signal) => ObjectStore;
   /** Returns the names of all objects in a directory and below, relative to it. */
   listDeep(directory: string): Promise<readonly string[]>;
+  /** Returns what `list` would return for a directory and those below it, with one listing. `keeps` gets the relative names of objects. */
+  listBelow(directory: string, keeps?: (name: string) => boolean): Promise<EntryTree>;
   /** Copies objects within the store, several at once. */
   copyAll(copies: readonly Copy[], options?: { readonly check?: () => void }): Promise<void>;
   /** Removes objects, several at once. */
@@ -44,15 +42,24 @@ export function createObjectStore(service: ObjectService, signal?: Signal): Obje
     withSignal: (other) => createObjectStore(service, other),
     look: (name) => look(name, access),
     join,
-    list: (directory, options) =>
-      options === undefined
-        ? listCommitted(directory, access, { mayDescend: false }).then((tree) => tree.get("") ?? [])
-        : listAll(directory, { reach: "direct", after: splitName(join(directory, options.after)).key }, access),
-    surplusIn: (directory) => surplusIn(directory, access),
-    uncommittedAmong: (names) => uncommittedAmong(names, access),
-    listCommitted: (directory) => listCommitted(directory, access, { mayDescend: true }),
-    listBelow: async (directory) =>
-      treeOf(service.urlOf(directory), await listAll(directory, { reach: "deep" }, access)),
+    async list(directory, options) {
+      if (options !== undefined)
+        return await listAll(
+          directory,
+          { reach: "direct", after: splitName(join(directory, options.after)).key },
+          access,
+        );
+      const entries = await listAll(directory, { reach: "direct" }, access);
+      if (entries.some(({ name, kind }) => name === "" && kind === "directory"))
+        warnOfUnnamed(service.urlOf(directory));
+      // An object with the name of the directory itself only marks that it exists.
+      return entries.filter(({ name }) => name !== "");
+    },
+    listBelow: async (directory, keeps = () => true) =>
+      treeOf(
+        service.urlOf(directory),
+        (await listAll(directory, { reach: "deep" }, access)).filter(({ name }) => keeps(name)),
+      ),
     match: (directory, pattern, lister) => matchByListing({ list: lister.list, join }, directory, pattern),
     async openRead(name, version) {
       const url = service.urlOf(name);
@@ -147,7 +154,7 @@ async function checkRemovable(name: string, { service, signal }: Access): Promis
 }
 
 /** Groups the objects below a directory by their own directories. */
-function treeOf(url: string, objects: readonly FileEntry[]): Tree {
+function treeOf(url: string, objects: readonly FileEntry[]): EntryTree {
   const tree = new Map<string, FileEntry[]>([["", []]]);
   for (const object of objects) {
     const parts = object.name.split("/");
@@ -164,8 +171,7 @@ function treeOf(url: string, objects: readonly FileEntry[]): Tree {
     }, "");
     if (name !== "") tree.get(parent)?.push({ ...object, name });
   }
-  // `list` decides what a directory means while it is written.
-  return new Map([...tree].filter(([, entries]) => !entries.some(({ name }) => isClaim(name) || isPending(name))));
+  return tree;
 }
 
 async function hasEntries(directory: string, access: Access): Promise<boolean> {
@@ -183,99 +189,6 @@ function warnOfUnnamed(url: string): void {
     "TUTTI_DROPPED_DATA",
     `objects whose names start with ${prefix} are not read; rename them to names with a single slash`,
   );
-}
-
-async function listNamed(directory: string, access: Access): Promise<readonly FileEntry[]> {
-  const entries = await listAll(directory, { reach: "direct" }, access);
-  if (entries.some(({ name, kind }) => name === "" && kind === "directory"))
-    warnOfUnnamed(access.service.urlOf(directory));
-  // An object with the name of the directory itself only marks that it exists.
-  const named = entries.filter(({ name }) => name !== "");
-  if (named.length > 0 && named.every(({ name }) => isPending(name))) {
-    throw new DatasetError(
-      "unreadable",
-      `${access.service.urlOf(directory)} is being written, or its writer failed; if it failed, write it again`,
-    );
-  }
-  return named;
-}
-
-/** Returns the entries that a directory had before its writer began, or has after it. */
-async function listCommitted(
-  directory: string,
-  access: Access,
-  { mayDescend }: { readonly mayDescend: boolean },
-): Promise<Tree> {
-  const output = directory.replace(/\/$/, "");
-  const isDeep = (state: OutputState | undefined): boolean =>
-    state?.surplus.some((name) => name.includes("/")) === true;
-  for (let before: OutputState | undefined; ;) {
-    const entries = await (isDeep(before)
-      ? listAll(directory, { reach: "deep" }, access)
-      : listNamed(directory, access));
-    if (!isDeep(before) && !entries.some(({ name }) => isClaim(name))) return new Map([["", entries]]);
-    const claim = await findClaim(access.service, output, access.signal);
-    const state = claim?.state;
-    // The caller would list inner directories later, without this claim.
-    if (claim !== undefined && (state?.isWhole !== true || (isDeep(state) && !mayDescend)))
-      throw beingCommitted(access.service.urlOf(output), claim.staleAt);
-    // A state applies to a listing only if it held before and after the listing.
-    if (state !== undefined && isDeepStrictEqual(state, before)) {
-      const surplus = new Set(state.surplus);
-      const kept = entries.filter(({ name }) => !isClaim(name) && !surplus.has(name));
-      return isDeep(state)
-        ? treeOf(
-            access.service.urlOf(directory),
-            kept.filter(({ name }) => !isPending(name)),
-          )
-        : new Map([["", kept]]);
-    }
-    before = state;
-  }
-}
-
-/** Reads the claims of the outputs of which some directories are partitions. */
-async function claimsAbove(
-  directories: readonly string[],
-  access: Access,
-): Promise<readonly (OutputState & { readonly output: string; readonly staleAt: Date })[]> {
-  const outputs = new Set(directories.flatMap(partitionsUpFrom).map((name) => path.posix.dirname(name)));
-  const lists = await inParallel(outputs, async (output) => {
-    if (isBucket(output)) return [];
-    const claim = await findClaim(access.service, output, access.signal).catch((thrown: unknown) => {
-      // Credentials may be limited to the directory that the caller named.
-      if (!(thrown instanceof DatasetError && thrown.code === "unreadable")) throw thrown;
-    });
-    return claim?.state === undefined ? [] : [{ ...claim.state, output, staleAt: claim.staleAt }];
-  });
-  return lists.flat();
-}
-
-async function surplusIn(directory: string, access: Access): Promise<readonly string[]> {
-  const inner = directory.replace(/\/$/, "");
-  return (await claimsAbove([inner], access)).flatMap(({ output, surplus, isWhole, staleAt }) => {
-    const prefix = `${inner.slice(output.length + 1)}/`;
-    const own = surplus.filter((name) => name.startsWith(prefix));
-    if (own.length > 0 && !isWhole) throw beingCommitted(access.service.urlOf(output), staleAt);
-    return own.map((name) => name.slice(prefix.length));
-  });
-}
-
-async function uncommittedAmong(names: readonly string[], access: Access): Promise<readonly string[]> {
-  const listed = new Set(names);
-  const directories = new Set(names.map((name) => path.posix.dirname(name)));
-  return (await claimsAbove([...directories], access)).flatMap(({ output, surplus, lacksSuccess, staleAt }) => {
-    const own = surplus.map((name) => `${output}/${name}`).filter((name) => listed.has(name));
-    // This is an overwrite. The listing may be older than its claim, and lack the files that replace these.
-    if (own.length > 0 && lacksSuccess) throw beingCommitted(access.service.urlOf(output), staleAt);
-    return own;
-  });
-}
-
-function beingCommitted(output: string, staleAt: Date): DatasetError {
-  const what = `${output} is being committed, or its writer failed during the commit`;
-  const repair = `write it again after ${staleAt.toISOString()}, which removes the leftover files, or remove the directory`;
-  return new DatasetError("unreadable", `${what}; if it failed, ${repair}`);
 }
 
 /** Returns the entries of all pages, with names relative to the directory. */

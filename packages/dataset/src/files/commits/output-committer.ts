@@ -2,7 +2,7 @@ import type { QueryScope } from "../../base/query-scope.ts";
 import type { SaveMode } from "../save-mode.ts";
 
 /**
- * The port that commits output directories on one kind of store. Readers see a whole output or nothing of it, also if a task
+ * The side of a `CommitProtocol` for writers. Readers see a whole output or nothing of it, also if a task
  * runs twice or its machine is lost.
  */
 export interface OutputCommitter {

@@ -1,8 +1,8 @@
 import path from "node:path";
 import { inParallel } from "@tutti/stdx";
-import { DatasetError } from "../../base/dataset-error.ts";
 import type { FileAccess } from "../file-access.ts";
 import { partitionsUpFrom } from "../paths/partition-name.ts";
+import { listIfAllowed } from "./list-if-allowed.ts";
 
 // Markers are empty files, so that a program that joins all files of an output gets only its rows.
 
@@ -44,34 +44,13 @@ export function appendIdOf(name: string): string | undefined {
   return /^part[-\d]*-([\da-f]{8}-[\da-f-]{27})(\.|$)/.exec(path.basename(name))?.[1];
 }
 
-/** Returns those of some listed files whose appends are not committed. */
-export async function findUncommitted(files: FileAccess, names: readonly string[]): Promise<readonly string[]> {
-  // Such a store has claims instead of markers.
-  if (files.surplusIn !== undefined) return [];
-  const appended = names.filter((name) => appendIdOf(name) !== undefined);
-  const ids = new Set(
-    (
-      await inParallel(new Set(appended.flatMap(outputsOf)), (output) => markersIn(files, output, appendMarkerPrefix))
-    ).flat(),
-  );
-  return appended.filter((name) => ids.has(appendIdOf(name) ?? ""));
-}
-
 /** Returns the directories that may be the output of a file: its own, and those of which that is a partition. */
-function outputsOf(name: string): readonly string[] {
+export function outputsOf(name: string): readonly string[] {
   return [name, ...partitionsUpFrom(path.dirname(name))].map((inner) => path.dirname(inner));
 }
 
 /** Returns the ids of the markers in a directory. */
-async function markersIn(files: Lister, directory: string, prefix: string): Promise<readonly string[]> {
-  const entries = await files.list(directory).catch((thrown: unknown) => {
-    // Rights may be limited to the file or the partition that the caller named. Windows and macOS report that as EPERM.
-    if (
-      thrown instanceof DatasetError &&
-      (thrown.code === "not-found" || /denied|\b(403|EPERM)\b/i.test(thrown.message))
-    )
-      return [];
-    throw thrown;
-  });
+export async function markersIn(files: Lister, directory: string, prefix: string): Promise<readonly string[]> {
+  const entries = await listIfAllowed(files, directory);
   return entries.flatMap(({ name }) => (name.startsWith(prefix) ? [path.parse(name.slice(prefix.length)).name] : []));
 }

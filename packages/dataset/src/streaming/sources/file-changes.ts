@@ -6,7 +6,7 @@ import type { FileVersion } from "../../files/file-access.ts";
 import { bytesOfKey, versionKey } from "../../files/file-version.ts";
 import type { FoundFile } from "../../files/find-files.ts";
 import { isRemote, locate } from "../../files/location.ts";
-import { identifyWrites } from "../../files/commits/write-markers.ts";
+import { identifyWrites } from "../../files/commits/read-committed.ts";
 import { contentOf, isSameContent, statusTimeMs, type FileContent } from "../../files/file-content.ts";
 import type { FileUpdates, KnownFile } from "./found-files.ts";
 

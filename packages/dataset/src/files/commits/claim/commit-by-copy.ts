@@ -4,7 +4,9 @@ import { throwIfAborted } from "../../../base/aborted.ts";
 import type { QueryScope } from "../../../base/query-scope.ts";
 import { DatasetError } from "../../../base/dataset-error.ts";
 import { lookAtOutput } from "../../look-at-output.ts";
-import type { OutputCommitter, OutputPart } from "../output-committer.ts";
+import type { CommitProtocol } from "../commit-protocol.ts";
+import type { OutputPart } from "../output-committer.ts";
+import { findClaimsAbove, listTree } from "./list-claimed.ts";
 import { placesOf, uniqueName } from "../../part-names.ts";
 import { ancestorsOf } from "../../paths/listing.ts";
 import { existingSpelling } from "../../paths/partition-name.ts";
@@ -37,8 +39,10 @@ import path from "node:path";
  *
  * After a failure in step 1 only step 3 follows. If the process ends, the next writer does step 3 when the claim is stale.
  */
-export function commitByCopy(files: ObjectStore): OutputCommitter {
+export function commitByCopy(files: ObjectStore): CommitProtocol {
   return {
+    listTree: (directory, reader) => listTree(files, directory, reader),
+    findUnfinished: (listed, reader) => findClaimsAbove(files, listed, reader),
     async prepare(name, mode, signal) {
       const output = name.replace(/\/$/, "");
       if (splitName(output).key === "") {

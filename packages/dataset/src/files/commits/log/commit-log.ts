@@ -7,11 +7,12 @@ import { isCreationDenied } from "../../creation-errors.ts";
 import { throwIfAborted } from "../../../base/aborted.ts";
 import { DatasetError, hasFlag } from "../../../base/dataset-error.ts";
 import { absoluteName, relativeName, removeName } from "../../directory-tree.ts";
-import { checkFeasible, mapNames, runSteps, type FileStep } from "./file-steps.ts";
+import { mapNames, movesOnlyStaged, type FileStep } from "./file-steps.ts";
+import { checkFeasible, runSteps } from "./run-steps.ts";
 import { NumberedVersions } from "./numbered-versions.ts";
 
 /** The files of a commit that may not be in their places yet. */
-interface UnfinishedCommit {
+interface LoggedCommit {
   readonly id: string;
   readonly keys: readonly string[];
   readonly steps: readonly FileStep[];
@@ -19,13 +20,15 @@ interface UnfinishedCommit {
 
 interface LogState<Entry> {
   readonly entries: readonly (readonly [key: string, entry: Entry])[];
-  readonly unfinished: readonly UnfinishedCommit[];
+  readonly unfinished: readonly LoggedCommit[];
 }
 
 /** Reads one version of a log, and collects changes. It runs again if another process changes what it has read. */
 export interface LogTransaction<Entry> {
-  /** When it resolves, the files of the key are those of its entry. */
+  /** When it resolves, the files of the key are those of its entry, except for the steps in `unfinished`. */
   readonly get: (key: string) => Promise<Entry | undefined>;
+  /** The steps of writes that `get` could not finish, as in a process without the right to write. Then the transaction can only read. */
+  readonly unfinished: readonly FileStep[];
   /** Computes a value from all entries. */
   readonly select: <T>(compute: (entries: LogState<Entry>["entries"]) => T) => T;
   /** undefined removes the key. */
@@ -49,7 +52,7 @@ const conflictRetries = { timeoutMs: 120_000, firstDelayMs: 2, delayMsMax: 250 }
 
 /**
  * Commits entries together with changes of files, on any store and without locks. A commit stores its steps before it carries them
- * out. A process that finds unfinished steps finishes them, so nobody reads a mixture of two versions.
+ * out. A process that finds unfinished steps finishes them. If it may not write, it gets the steps, and reads around them.
  */
 export class CommitLog<Entry> {
   readonly #options: CommitLogOptions;
@@ -86,8 +89,15 @@ export class CommitLog<Entry> {
     const writes = new Map<string, Entry | undefined>();
     const [steps, drafts]: [(readonly FileStep[])[], string[]] = [[], []];
     const select: LogTransaction<Entry>["select"] = (compute) => (reads.push(compute), compute(state.entries));
+    const unfinished: FileStep[] = [];
+    const failures = new Map<LoggedCommit, DatasetError>();
     const get = async (key: string): Promise<Entry | undefined> => {
-      for (const commit of state.unfinished) if (commit.keys.includes(key)) await this.#help(commit, signal);
+      for (const commit of state.unfinished.filter((one) => one.keys.includes(key) && !failures.has(one))) {
+        const failure = await this.#help(commit, signal);
+        if (failure === undefined) continue;
+        failures.set(commit, failure);
+        for (const step of this.#stepsOf(commit)) unfinished.push(step);
+      }
       return select((entries) => entries.find(([one]) => one === key)?.[1]);
     };
     const isValid = (now: LogState<Entry>): boolean =>
@@ -96,11 +106,14 @@ export class CommitLog<Entry> {
     try {
       const result = await work({
         get,
+        unfinished,
         select,
         set: (key, entry) => void writes.set(key, entry),
         addSteps: (more) => void steps.push(more),
         drafts,
       });
+      const [failure] = failures.values();
+      if (writes.size > 0 && failure !== undefined) throw failure;
       if (writes.size > 0 && !(await this.#commit({ writes, steps: steps.flat(), isValid }, scope))) return undefined;
       drafts.length = 0;
       return { result };
@@ -154,32 +167,40 @@ export class CommitLog<Entry> {
     return true;
   }
 
-  async #help(commit: UnfinishedCommit, signal: AbortSignal | undefined): Promise<void> {
+  #stepsOf({ steps }: LoggedCommit): readonly FileStep[] {
+    return steps.map((step) => mapNames(step, (name) => absoluteName(name, this.#options.root)));
+  }
+
+  /** Finishes the commit of another process. If it cannot, returns the error for writers, or throws it if readers need the commit, too. */
+  async #help(commit: LoggedCommit, signal: AbortSignal | undefined): Promise<DatasetError | undefined> {
     const { root, checkSteps } = this.#options;
-    if (await this.#endsWithin(commit, patienceMs, signal)) return;
-    const steps = commit.steps.map((step) => mapNames(step, (name) => absoluteName(name, root)));
+    if (await this.#endsWithin(commit, patienceMs, signal)) return undefined;
+    const steps = this.#stepsOf(commit);
+    const isReadable = movesOnlyStaged(steps);
     try {
       await checkSteps(steps);
       await this.#finish(commit, steps);
+      return undefined;
     } catch (cause) {
-      // A reader without the right to write can only wait.
-      if (await this.#endsWithin(commit, 20 * patienceMs, signal)) return;
+      if (!isReadable && (await this.#endsWithin(commit, 20 * patienceMs, signal))) return undefined;
       const what = `${commit.keys.join(", ")} in ${root} has an unfinished commit, which a process that may write there must finish by reading it`;
-      throw new DatasetError("unreadable", `${what}: ${DatasetError.from(cause).plainMessage}`, { cause });
+      const failure = new DatasetError("unreadable", `${what}: ${DatasetError.from(cause).plainMessage}`, { cause });
+      if (isReadable) return failure;
+      throw failure;
     }
   }
 
-  async #endsWithin(commit: UnfinishedCommit, waitMs: number, signal: AbortSignal | undefined): Promise<boolean> {
+  async #endsWithin(commit: LoggedCommit, waitMs: number, signal: AbortSignal | undefined): Promise<boolean> {
     for (const endMs = performance.now() + waitMs; await this.#isUnfinished(commit, signal); await delay(waitMs / 30))
       if (performance.now() > endMs) return false;
     return true;
   }
 
-  async #isUnfinished({ id }: UnfinishedCommit, signal?: AbortSignal): Promise<boolean> {
+  async #isUnfinished({ id }: LoggedCommit, signal?: AbortSignal): Promise<boolean> {
     return (await this.#versions.latest(signal)).state.unfinished.some((one) => one.id === id);
   }
 
-  async #finish(commit: UnfinishedCommit, steps: readonly FileStep[]): Promise<void> {
+  async #finish(commit: LoggedCommit, steps: readonly FileStep[]): Promise<void> {
     await runSteps(steps, () => this.#isUnfinished(commit));
     for (;;) {
       const base = await this.#versions.latest();

@@ -66,7 +66,11 @@ export class NumberedVersions<State> {
 
 /** Creates a JSON file with the version of the format. Returns false if the name exists. */
 export function createVersioned(name: string, content: object): Promise<boolean> {
-  return createDurably(name, `${JSON.stringify({ formatVersion, ...content })}\n`);
+  return createDurably(name, versionedText(content));
+}
+
+export function versionedText(content: object): string {
+  return `${JSON.stringify({ formatVersion, ...content })}\n`;
 }
 
 export async function readVersioned<Content>(name: string, signal: AbortSignal | undefined): Promise<Content> {

@@ -1,12 +1,12 @@
 import path from "node:path";
 import { QueryScope } from "../../../base/query-scope.ts";
 import { DatasetError } from "../../../base/dataset-error.ts";
-import { entryName } from "../../location.ts";
+import { entryName, locate } from "../../location.ts";
 import type { OutputCommitter } from "../output-committer.ts";
 import { ancestorsOf } from "../../paths/listing.ts";
 import { existingSpelling } from "../../paths/partition-name.ts";
 import { CommitLog } from "./commit-log.ts";
-import { absoluteName, findPartitions, isWithin, listDataFiles, realName } from "../../directory-tree.ts";
+import { absoluteName, dataFilesIn, findPartitions, isWithin, realName } from "../../directory-tree.ts";
 import { directoriesOf, type FileStep } from "./file-steps.ts";
 import { commitStaged, stepsOfWrite } from "./staged-output.ts";
 
@@ -28,16 +28,23 @@ function logOf(root: string): CommitLog<string> {
   return new CommitLog({ root, directory: entryName(root, commitLogName), checkSteps });
 }
 
-/** Finishes an interrupted dynamic overwrite of an output. Returns the id of the last one. */
-export function settleOutput(output: string, signal: AbortSignal | undefined): Promise<string | undefined> {
-  return logOf(absoluteName(output)).transact(({ get }) => get(key), QueryScope.root(signal));
+/** Finishes an interrupted dynamic overwrite of an absolute name. Returns the id of the last one, and its steps if it cannot be finished. */
+export function settleOutput(
+  root: string,
+  signal: AbortSignal | undefined,
+): Promise<{ readonly id: string | undefined; readonly steps: readonly FileStep[] }> {
+  return logOf(root).transact(
+    async ({ get, unfinished }) => ({ id: await get(key), steps: unfinished }),
+    QueryScope.root(signal),
+  );
 }
 
 /** Commits a write that replaces only the partitions for which it has rows. */
 export function replacePartitions(output: string, columns: readonly string[], scope: QueryScope): OutputCommitter {
   const { signal } = scope;
   const root = absoluteName(output);
-  const committer = commitStaged(root, (staged) =>
+  const isSettled = async (): Promise<boolean> => (await settleOutput(root, signal)).steps.length === 0;
+  return commitStaged(root, isSettled, (staged) =>
     logOf(root).transact(async ({ get, set, addSteps }) => {
       await get(key);
       const existing = await findPartitions(root, columns, signal);
@@ -50,19 +57,12 @@ export function replacePartitions(output: string, columns: readonly string[], sc
       set(key, staged.id);
     }, scope),
   );
-  return {
-    async prepare(...parts) {
-      // `prepare` removes old staged files, which an interrupted commit may still need.
-      await settleOutput(root, signal);
-      return await committer.prepare(...parts);
-    },
-  };
 }
 
 /** Rows in another layout would stay beside the new ones, or be lost with a directory. */
 async function checkLayout(root: string, partition: string | undefined, columns: readonly string[]): Promise<void> {
   const directory = absoluteName(partition ?? "", root);
-  const [other] = ((await listDataFiles(directory, undefined)) ?? []).filter(
+  const [other] = ((await dataFilesIn(locate(directory))) ?? []).filter(
     (file) => partition === undefined || path.dirname(file) !== directory,
   );
   if (other === undefined) return;

@@ -8,7 +8,8 @@ import { uniqueName } from "../../part-names.ts";
 import { isHidden } from "../../paths/select-files.ts";
 import { stagedPlaces, successName, syncFiles } from "../../publish/publish-steps.ts";
 import { entriesOf, removeName, treeOf } from "../../directory-tree.ts";
-import { despitePruning, removalOf, runSteps, stagingName, type FileStep } from "./file-steps.ts";
+import { removalOf, stagingName, type FileStep } from "./file-steps.ts";
+import { despitePruning, runSteps } from "./run-steps.ts";
 
 /** Staged files of this age belong to a process that has ended. */
 const stagedMsMax = 7 * 24 * 3_600_000;
@@ -23,8 +24,15 @@ export interface StagedOutput {
   readonly lastSteps: readonly FileStep[];
 }
 
-/** Stages files inside the output. `commit` passes them to a `CommitLog`. */
-export function commitStaged(output: string, commit: (staged: StagedOutput) => Promise<void>): OutputCommitter {
+/**
+ * Stages files inside the output. `commit` passes them to a `CommitLog`. `isSettled` finishes interrupted commits, which may need old
+ * staged files, and returns false if it cannot.
+ */
+export function commitStaged(
+  output: string,
+  isSettled: () => Promise<boolean>,
+  commit: (staged: StagedOutput) => Promise<void>,
+): OutputCommitter {
   const [parent, id] = [entryName(output, stagingName), randomUUID()];
   const staging = entryName(parent, `${Date.now()}-${id}`);
   const { files, path: directory } = locate(staging);
@@ -60,7 +68,8 @@ export function commitStaged(output: string, commit: (staged: StagedOutput) => P
   return {
     async prepare(_output, _mode, signal) {
       for (const { name } of await entriesOf(parent, signal))
-        if (Date.now() - Number.parseInt(name, 10) > stagedMsMax) await removeName(entryName(parent, name));
+        if (Date.now() - Number.parseInt(name, 10) > stagedMsMax && (await isSettled()))
+          await removeName(entryName(parent, name));
       await despitePruning(() => files.makeDirectory(directory));
       return pending;
     },

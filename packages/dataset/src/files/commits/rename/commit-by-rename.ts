@@ -7,7 +7,8 @@ import type { QueryScope } from "../../../base/query-scope.ts";
 import { isAttemptName } from "../../attempt-name.ts";
 import type { FileAccess } from "../../file-access.ts";
 import { localFiles } from "../../local-files.ts";
-import type { OutputCommitter } from "../output-committer.ts";
+import type { CommitProtocol } from "../commit-protocol.ts";
+import { findAppends, findSwaps, oldSuffix } from "./find-renames.ts";
 import { joinPath } from "../../paths/join-path.ts";
 import { appendFiles } from "./append-files.ts";
 import { cleanUp } from "../../publish/clean-up.ts";
@@ -25,8 +26,10 @@ import {
 import { writeMarkerPrefix } from "../write-markers.ts";
 
 /** Commits output directories on stores that rename a directory in one step. */
-export function commitByRename(files: FileAccess): OutputCommitter {
+export function commitByRename(files: FileAccess): CommitProtocol {
   return {
+    listTree: async (directory, reader) => new Map([["", await reader.files.list(directory)]]),
+    findUnfinished: async (listed, reader) => [await findAppends(listed, reader), ...(await findSwaps(listed, reader))],
     async prepare(output, mode, signal) {
       const abortable = files.withSignal?.(signal) ?? files;
       const exists = (await abortable.look(output)) !== undefined;
@@ -91,10 +94,10 @@ async function complete(
   );
 }
 
-/** Between the two renames, readers find no output; they never find a mixture. */
+/** Between the two renames, the output is missing. Readers recognize that state by the two hidden names. */
 async function replace(files: FileAccess, { from, to }: FilePlace, { changes }: QueryScope): Promise<void> {
   if (files === localFiles) await checkRemovable(to);
-  const [old, withdraw] = [hiddenName(to, randomUUID()), changes.begin()];
+  const [old, withdraw] = [from + oldSuffix, changes.begin()];
   await files.rename(to, old).catch((thrown: unknown) => {
     if (files === localFiles) withdraw();
     failByRace(thrown);
