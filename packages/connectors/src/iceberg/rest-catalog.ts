@@ -1,7 +1,6 @@
 import { DatasetError, type DatasetErrorCode } from "@tutti/dataset";
-import { throwIfAborted } from "@tutti/dataset/tables";
-import { linkSignals } from "@tutti/stdx";
-import { messageOf, reconnectMsOf, withRetries } from "../shared/with-retries.ts";
+import { callService, throwIfAborted } from "@tutti/dataset/tables";
+import { connectionLost, messageOf, reconnectMsOf } from "../shared/with-retries.ts";
 import { namePartsOf, type IcebergCatalogOptions } from "./iceberg-options.ts";
 import { checkMetadata, parseExactly, unsupported, type MetadataSource, type TableMetadata } from "./table-metadata.ts";
 
@@ -99,20 +98,7 @@ export class RestCatalog implements MetadataSource {
     return checkMetadata(`the response of ${url}`, body.metadata);
   }
 
-  async #request(url: string, request: CatalogRequest): Promise<ResponseBody> {
-    const { signal } = request;
-    try {
-      return await withRetries(() => this.#attempt(url, request), {
-        server: `the Iceberg catalog of ${this.name}`,
-        reconnectMs: this.#reconnectMs,
-        signal,
-      });
-    } finally {
-      throwIfAborted(signal);
-    }
-  }
-
-  async #attempt(url: string, { signal, form, ifUnknown }: CatalogRequest): Promise<ResponseBody> {
+  async #request(url: string, { signal, form, ifUnknown }: CatalogRequest): Promise<ResponseBody> {
     const [token, { credential = "", headers: more = {} }] = [this.#token, this.#options];
     // Servers repeat requests in their errors.
     const secrets = [token ?? "", secretOf(credential), ...Object.values(more)]
@@ -127,19 +113,22 @@ export class RestCatalog implements MetadataSource {
       ...(new URL(url).origin === new URL(this.#base).origin && more),
       ...(form === undefined && token !== undefined && { authorization: `Bearer ${token}` }),
     };
-    const { status, body } = await send(url, { headers, ...(form && { method: "POST", body: form }) }, signal).catch(
-      (thrown: unknown) => {
-        throw new DatasetError(
-          "connection-lost",
-          `${url}: ${hide(messageOf((thrown as Error | undefined)?.cause ?? thrown))}`,
-        );
-      },
-    );
+    const reconnectMs = this.#reconnectMs;
+    const lost = (problem: DatasetError): DatasetError =>
+      connectionLost(problem, { server: `the Iceberg catalog of ${this.name}`, reconnectMs });
+    // A redirect would send the form and the headers to another server.
+    const call = { headers, body: form, follows: false, signal, reconnectMs, responseMsMax };
+    const { status, body: bytes } = await callService(url, call).catch((thrown: unknown) => {
+      throwIfAborted(signal);
+      const reason = hide(messageOf((thrown as Error | undefined)?.cause ?? thrown));
+      throw lost(new DatasetError("connection-lost", `${url}: ${reason}`));
+    });
+    const body = parseExactly(bytes) as ResponseBody | undefined;
     if (status === 200 && body !== undefined) return body;
     const reason = typeof body?.error === "string" ? body.error : (body?.error?.message ?? "no message of a catalog");
     const fail = (code: DatasetErrorCode, remedy: string): DatasetError =>
       new DatasetError(code, `${url} responded with ${status} (${hide(reason)}); ${remedy}`);
-    if (status === 408 || status === 429 || status >= 500) throw fail("connection-lost", "check the server");
+    if (status === 408 || status === 429 || status >= 500) throw lost(fail("connection-lost", "check the server"));
     if (form !== undefined && [400, 401, 403].includes(status))
       throw fail("not-authorized", "check scope, and that credential is clientId:clientSecret");
     if (status === 401 || status === 419 || (status === 403 && token === undefined))
@@ -152,22 +141,4 @@ export class RestCatalog implements MetadataSource {
 
 function secretOf(credential: string): string {
   return credential.slice(credential.indexOf(":") + 1);
-}
-
-async function send(
-  url: string,
-  init: RequestInit,
-  signal: AbortSignal | undefined,
-): Promise<{ readonly status: number; readonly body: ResponseBody | undefined }> {
-  const linked = linkSignals([signal, AbortSignal.timeout(responseMsMax)]);
-  try {
-    // A redirect would send the form and the headers to another server.
-    const response = await fetch(url, { ...init, redirect: "manual", signal: linked.signal });
-    return {
-      status: response.status,
-      body: parseExactly(new Uint8Array(await response.arrayBuffer())) as ResponseBody | undefined,
-    };
-  } finally {
-    linked[Symbol.dispose]();
-  }
 }

@@ -46,15 +46,19 @@ export function isNetworkError(thrown: unknown): boolean {
 
 /** Repeats an idempotent attempt with a backoff while its errors are transient. Then throws `connection-lost`. */
 export async function withRetries<T>(attempt: () => Promise<T>, options: RetryOptions): Promise<T> {
-  const { server, reconnectMs, signal, isTransient } = options;
+  const { reconnectMs, signal, isTransient } = options;
   const isRetryable = (thrown: unknown): boolean => isNetworkError(thrown) || isTransient?.(thrown) === true;
   try {
     return await retry(attempt, { timeoutMs: reconnectMs, firstDelayMs: 100, delayMsMax: 2000, signal, isRetryable });
   } catch (thrown) {
-    if (!isRetryable(thrown)) throw thrown;
-    const what = `${server} cannot be reached, after retries for ${reconnectMs} ms (reconnectMs): ${messageOf(thrown)}`;
-    throw new DatasetError("connection-lost", what, { cause: thrown });
+    throw isRetryable(thrown) ? connectionLost(thrown, options) : thrown;
   }
+}
+
+/** Returns the error that ends the retries. */
+export function connectionLost(cause: unknown, { server, reconnectMs }: RetryOptions): DatasetError {
+  const what = `${server} cannot be reached, after retries for ${reconnectMs} ms (reconnectMs): ${messageOf(cause)}`;
+  return new DatasetError("connection-lost", what, { cause });
 }
 
 /** Returns the message of an error without its code. A failed connection to a name with several addresses has only a code. */

@@ -3,6 +3,7 @@ import type { QueryScope } from "../base/query-scope.ts";
 import { reportingAbort, throwIfAborted } from "../base/aborted.ts";
 import { attemptName } from "./attempt-name.ts";
 import { checkOutput } from "./find-table.ts";
+import { withPatience } from "./http/ask-service.ts";
 import { entryName, locate, type Location } from "./location.ts";
 import type { OutputCommitter, OutputPart } from "./commits/output-committer.ts";
 import { cleanUp } from "./publish/clean-up.ts";
@@ -59,12 +60,16 @@ export async function writeDirectory<W extends { readonly parts: readonly Output
     return await place.outputs.prepare(place.path, mode, signal);
   }, signal);
   if (pending === undefined) return undefined;
+  const patience = { signal, isOver: false };
   try {
     const written = await write(place.nameOf(pending.directory));
     throwIfAborted(signal);
-    await pending.commit(written.parts, scope);
+    await withPatience(patience, () => pending.commit(written.parts, scope));
     return written;
+  } catch (thrown) {
+    patience.isOver = true;
+    throw thrown;
   } finally {
-    await cleanUp(pending.abort());
+    await cleanUp(withPatience(patience, () => pending.abort()));
   }
 }

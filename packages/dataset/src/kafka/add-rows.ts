@@ -20,7 +20,7 @@ export async function addRows(
     const topic = target.topic ?? row["topic"];
     const encode =
       target.value instanceof AvroRecords && typeof topic === "string"
-        ? await target.value.encoderFor(topic)
+        ? await target.value.encoderFor(topic, signal)
         : undefined;
     const record = recordOfRow(row, target, encode);
     const size = bytesOf(record);

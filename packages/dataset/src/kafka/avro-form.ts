@@ -93,12 +93,16 @@ export class AvroRecords implements AvroForm<never> {
   }
 
   /** Loads the schemas that `decode` needs. A failure here is no fault of a record. */
-  async load(records: readonly (Uint8Array | null)[]): Promise<void> {
+  async load(records: readonly (Uint8Array | null)[], signal?: AbortSignal): Promise<void> {
     const { registry, schemaId } = this.#options;
     for (const id of this.#isFramed ? new Set(records.flatMap((bytes) => idOf(bytes) ?? [])) : [undefined]) {
       if (this.#decoders.has(id)) continue;
       const json =
-        id === schemaId ? this.avroSchema : registry === undefined ? undefined : await schemaById(registry, id ?? 0);
+        id === schemaId
+          ? this.avroSchema
+          : registry === undefined
+            ? undefined
+            : await schemaById({ registry, signal }, id ?? 0);
       if (json === undefined) continue;
       const writer = avroCodec(JSON.parse(json) as AvroSchema);
       const [wire, resolve] = [
@@ -138,14 +142,17 @@ export class AvroRecords implements AvroForm<never> {
   }
 
   /** Returns the encoder of the values of a topic. */
-  async encoderFor(topic: string): Promise<(value: unknown) => Uint8Array> {
+  async encoderFor(topic: string, signal?: AbortSignal): Promise<(value: unknown) => Uint8Array> {
     const known = this.#encoders.get(topic);
     if (known !== undefined) return known;
     const wire = await this.#wireOf(this.#codec);
     const { registry = "", schemaId } = this.#options;
     const frame = Buffer.alloc(this.#isFramed ? frameBytes : 0);
     if (this.#isFramed)
-      frame.writeInt32BE(schemaId ?? (await registerSchema(registry, `${topic}-value`, this.avroSchema)), 1);
+      frame.writeInt32BE(
+        schemaId ?? (await registerSchema({ registry, signal }, `${topic}-value`, this.avroSchema)),
+        1,
+      );
     const encode = (value: unknown): Uint8Array => Buffer.concat([frame, wire.toBuffer(this.#codec.encode(value))]);
     this.#encoders.set(topic, encode);
     return encode;

@@ -4,7 +4,7 @@ import { DatasetError } from "../base/dataset-error.ts";
 import type { Struct } from "../frame/columns/schema.ts";
 import { shorten } from "../base/shorten.ts";
 import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
-import type { StreamSource } from "../frame/streams/stream-source.ts";
+import type { SourceBatch, StreamSource } from "../frame/streams/stream-source.ts";
 import { perQuery } from "../streaming/per-query.ts";
 import { GroupCommits } from "./group-commits.ts";
 import type { Fingerprint } from "./fingerprints.ts";
@@ -111,7 +111,7 @@ export function kafkaSource<K = "text", V = "text">(given: KafkaSourceOptions<K,
   const parts: SourceParts = {
     log,
     topics,
-    rowsOf: (records, batch) => loadSchemas(records).then(() => rowsOf(records, batch)),
+    rowsOf: (records, batch) => loadSchemas(records, batch?.signal).then(() => rowsOf(records, batch)),
     commitGroup,
     startOf: offsetsAt("start", start),
     skipsDeleted: deletedRecords === "skip",
@@ -125,7 +125,7 @@ export function kafkaSource<K = "text", V = "text">(given: KafkaSourceOptions<K,
 interface SourceParts {
   readonly rowsOf: (
     records: readonly StoredRecord[],
-    batch?: RecordReading,
+    batch?: RecordReading & Pick<SourceBatch, "signal">,
   ) => Promise<readonly Readonly<Record<string, unknown>>[]>;
   readonly log: TopicLog;
   readonly topics: TopicChoice;

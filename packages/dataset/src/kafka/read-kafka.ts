@@ -62,7 +62,7 @@ export function readKafka<K = "text", V = "text">(
       const batches = async function* (): AsyncGenerator<readonly unknown[]> {
         for await (const records of reader.read(ranges)) {
           throwIfAborted(signal);
-          await loadSchemas(records);
+          await loadSchemas(records, signal);
           yield rowsOf(records, { timeZone: session.host.timeZone ?? "UTC" });
         }
       };

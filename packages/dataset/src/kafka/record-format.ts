@@ -60,7 +60,7 @@ export function recordRows<K, V>({
 }: RecordFormat<K, V>): {
   readonly columns: Struct<RecordShape<K, V>>;
   /** Loads the schemas that `rowsOf` needs for these records. */
-  readonly loadSchemas: (records: readonly StoredRecord[]) => Promise<void>;
+  readonly loadSchemas: (records: readonly StoredRecord[], signal: AbortSignal | undefined) => Promise<void>;
   readonly rowsOf: (
     records: readonly StoredRecord[],
     reading?: RecordReading,
@@ -106,9 +106,17 @@ export function recordRows<K, V>({
   };
   return {
     columns: { schema: columns } as unknown as Struct<RecordShape<K, V>>,
-    async loadSchemas(records) {
-      if (key instanceof AvroRecords) await key.load(records.map((record) => record.key));
-      if (value instanceof AvroRecords) await value.load(records.map((record) => record.value));
+    async loadSchemas(records, signal) {
+      if (key instanceof AvroRecords)
+        await key.load(
+          records.map((record) => record.key),
+          signal,
+        );
+      if (value instanceof AvroRecords)
+        await value.load(
+          records.map((record) => record.value),
+          signal,
+        );
     },
     rowsOf,
   };

@@ -1,10 +1,16 @@
 import { unescape } from "node:querystring";
-import { createBackoff, type RetryPolicy } from "@tutti/stdx";
+import { messageOf } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
+import { callService } from "../files/http/call-service.ts";
+import { isJson } from "../formats/json/json-values.ts";
 
-const retries: RetryPolicy = { attemptsMax: 4, firstDelayMs: 200, delayMsMax: 2000 };
-const timeoutMs = 10_000;
 const schemaNotFound = 40403;
+
+/** A schema registry with Confluent's API, as one query uses it. */
+interface Registry {
+  readonly registry: string;
+  readonly signal: AbortSignal | undefined;
+}
 
 interface RegistryResponse {
   readonly id?: number;
@@ -14,8 +20,8 @@ interface RegistryResponse {
   readonly error_code?: number;
 }
 
-/** Returns the JSON of a schema in a registry with Confluent's API. undefined: no Avro schema has this id. */
-export async function schemaById(registry: string, id: number): Promise<string | undefined> {
+/** Returns the JSON of a schema. undefined: no Avro schema has this id. */
+export async function schemaById(registry: Registry, id: number): Promise<string | undefined> {
   const { schema, schemaType = "AVRO", references = [] } = await request(registry, `schemas/ids/${id}`);
   if (schemaType === "AVRO" && references.length > 0)
     throw new DatasetError(
@@ -26,7 +32,7 @@ export async function schemaById(registry: string, id: number): Promise<string |
 }
 
 /** Returns the id of a schema, which becomes a new version of the subject unless it is one. */
-export async function registerSchema(registry: string, subject: string, schema: string): Promise<number> {
+export async function registerSchema(registry: Registry, subject: string, schema: string): Promise<number> {
   const { id } = await request(
     registry,
     `subjects/${encodeURIComponent(subject)}/versions`,
@@ -37,7 +43,7 @@ export async function registerSchema(registry: string, subject: string, schema: 
   return id;
 }
 
-async function request(registry: string, path: string, body?: string): Promise<RegistryResponse> {
+async function request({ registry, signal }: Registry, path: string, body?: string): Promise<RegistryResponse> {
   const { origin, pathname, username, password } = new URL(registry);
   const url = `${origin}${pathname.replace(/\/?$/, "/")}${path}`;
   const login = Buffer.from(`${unescape(username)}:${unescape(password)}`).toString("base64");
@@ -45,26 +51,17 @@ async function request(registry: string, path: string, body?: string): Promise<R
     "content-type": "application/vnd.schemaregistry.v1+json",
     ...(username !== "" && { authorization: `Basic ${login}` }),
   };
-  for (const backoff = createBackoff(retries); ;) {
-    let [status, text] = [0, ""];
-    try {
-      const response = await fetch(url, {
-        headers,
-        signal: AbortSignal.timeout(timeoutMs),
-        ...(body !== undefined && { method: "POST", body }),
-      });
-      [status, text] = [response.status, await response.text()];
-      const json = JSON.parse(text) as RegistryResponse;
-      if (response.ok ? (json.id ?? json.schema) !== undefined : json.error_code === schemaNotFound) return json;
-    } catch (thrown) {
-      if (status === 0) text = (((thrown as Error).cause ?? thrown) as Error).message;
-    }
-    const isTransient = status === 0 || status === 429 || status >= 500;
-    if (isTransient && (await backoff.wait())) continue;
-    const what = status === 0 ? "is not reachable" : `responded with ${status}`;
-    throw new DatasetError(
-      isTransient ? "connection-lost" : "invalid-argument",
-      `the schema registry at ${url} ${what}: ${text.slice(0, 300)}`,
-    );
-  }
+  const call = { headers, body, signal, follows: true, attemptsMin: 4, responseMsMax: 10_000 };
+  const response = await callService(url, call).catch((thrown: unknown) => {
+    if (thrown instanceof DatasetError) throw thrown;
+    const reason = messageOf((thrown as Error).cause ?? thrown);
+    throw new DatasetError("connection-lost", `the schema registry at ${url} is not reachable: ${reason}`);
+  });
+  const [{ status }, text] = [response, new TextDecoder().decode(response.body)];
+  const json = ((isJson(text) ? JSON.parse(text) : null) ?? {}) as RegistryResponse;
+  if (status < 300 ? (json.id ?? json.schema) !== undefined : json.error_code === schemaNotFound) return json;
+  throw new DatasetError(
+    status === 429 || status >= 500 ? "connection-lost" : "invalid-argument",
+    `the schema registry at ${url} responded with ${status}: ${text.slice(0, 300)}`,
+  );
 }

@@ -36,6 +36,10 @@ export class BatchPlans {
     this.engine = engine.openStream(session.presentRowsOf);
   }
 
+  get signal(): AbortSignal {
+    return this.#scope.signal;
+  }
+
   /** `signal` aborts when the query gives up its batch. */
   open(signal: AbortSignal): void {
     this.#scope = this.#session.queries.scopeWith(signal);

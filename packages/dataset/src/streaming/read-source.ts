@@ -49,6 +49,7 @@ export async function readSource({ source, schema, name }: QuerySource, read: So
     tolerates: bad.tolerates,
     skipFile: bad.skipFile,
     timeZone: session.host.timeZone ?? "UTC",
+    signal: plans.signal,
     async load(frame, fileName) {
       const rows = await keep(planOf("load", frame), fileName);
 

@@ -26,6 +26,7 @@ export {
   type ContractTable,
 } from "./contract-table.ts";
 export { avroRecords } from "./avro-records.ts";
+export { callService, type ServiceCall } from "../files/http/call-service.ts";
 export { isOnSpark } from "./is-on-spark.ts";
 export { sinkContract, type SinkContractStore } from "./sink-contract.ts";
 export { sourceContract } from "./source-contract.ts";

@@ -54,13 +54,14 @@ export async function openAzure(name: string, request: StoreRequest): Promise<Ht
   const { store, addressFor } = await placeOf(name);
   return await openStore(request, {
     url: azureUrlOf(name),
+    address: store.endpoint,
     bucket: splitName(name).host,
     publicBuckets: store.publicBuckets,
     logIn: store.logIn,
     // Azure hides private containers. A missing blob of a public one is `BlobNotFound`.
     wantsLogin: (response) => ["ResourceNotFound", "PublicAccessNotPermitted"].includes(codeOf(response)),
-    async send(hasLogin) {
-      const login = hasLogin ? await store.logIn() : undefined;
+    async send(hasLogin, signal) {
+      const login = hasLogin ? await store.logIn(request.signal) : undefined;
       const url = withQuery(addressFor(login), request.query);
       const headers: Record<string, string> = {
         ...request.headers,
@@ -73,7 +74,7 @@ export async function openAzure(name: string, request: StoreRequest): Promise<Ht
         const signature = createHmac("sha256", Buffer.from(login.secret, "base64")).update(text).digest("base64");
         headers["authorization"] = `SharedKey ${store.account}:${signature}`;
       }
-      return await openHttp(url, { ...request, headers, follows: false, secureAgent: store.agent });
+      return await openHttp(url, { ...request, headers, signal, follows: false, secureAgent: store.agent });
     },
   });
 }

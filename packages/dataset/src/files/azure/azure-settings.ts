@@ -18,7 +18,7 @@ export interface AzureSettings {
   readonly endpoint: string;
   /** False for an emulator or a custom domain. */
   readonly isAzure: boolean;
-  readonly logIn: () => Promise<AzureLogin>;
+  readonly logIn: (signal?: AbortSignal) => Promise<AzureLogin>;
   readonly agent: Agent | undefined;
 }
 

@@ -4,7 +4,7 @@ import { DatasetError } from "../../base/dataset-error.ts";
 import { UnsupportedCreation } from "../creation-errors.ts";
 import { splitName, type ConditionalWrite, type ObjectService } from "./object-service.ts";
 import { isDenied } from "./store-failure.ts";
-import { storeRetries } from "./store-request.ts";
+import { briefRetries } from "../http/ask-service.ts";
 
 /**
  * Writes an object if its present version has the tag `expected`, or, without a tag, if there is none. Returns the tag of the new
@@ -51,7 +51,7 @@ function failWrite(thrown: unknown): never {
 
 async function writeRetrying(service: ObjectService, write: ConditionalWrite): Promise<string | undefined> {
   const { name, expected, writer } = write;
-  const backoff = createBackoff(storeRetries);
+  const backoff = createBackoff(briefRetries);
   for (;;) {
     const answer = await service.putIf(write);
     if (answer.status === 200) return String(answer.headers.etag);

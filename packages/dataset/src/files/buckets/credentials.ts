@@ -1,25 +1,49 @@
+import { linkSignals } from "@tutti/stdx";
+import { throwIfAborted, untilAborted } from "../../base/aborted.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 
 /** Credentials are renewed this long before their end. */
 const renewMs = 60_000;
+/** Time for which a request with valid credentials waits for new ones. If they do not come, later requests do not ask for as long. */
+const renewalMsMax = 3000;
 const loginMsMax = 120_000;
 
-/** Keeps credentials until shortly before their end. Concurrent callers share one search, and a failure is not kept. */
+/**
+ * Keeps credentials until shortly before their end, and to their end if the renewal fails. Concurrent callers share one search, whose
+ * signal aborts when none of them waits for it. A failure is not kept.
+ */
 export function renewing<Credentials extends { readonly expiration?: Date | undefined }>(
-  find: () => Promise<Credentials>,
-): () => Promise<Credentials> {
-  let known: Promise<Credentials> | undefined;
-  let endMs = Infinity;
-  return async () => {
-    if (known === undefined || endMs - renewMs < Date.now()) {
-      endMs = Infinity;
-      known = find();
-      known.then(
-        ({ expiration }) => (endMs = expiration?.getTime() ?? Infinity),
-        () => (known = undefined),
-      );
+  find: (signal: AbortSignal) => Promise<Credentials>,
+): (signal?: AbortSignal) => Promise<Credentials> {
+  let known: Credentials | undefined;
+  let search:
+    | { readonly result: Promise<Credentials>; readonly stop: AbortController; waitingCount: number }
+    | undefined;
+  let pauseEndMs = 0;
+  const leftMs = (): number => (known?.expiration?.getTime() ?? Infinity) - Date.now();
+  const join = async (signal: AbortSignal | undefined): Promise<Credentials> => {
+    throwIfAborted(signal);
+    const stop = new AbortController();
+    const own = (search ??= { result: find(stop.signal).then((found) => (known = found)), stop, waitingCount: 0 });
+    own.waitingCount += 1;
+    try {
+      return await untilAborted(() => own.result, signal);
+    } finally {
+      own.waitingCount -= 1;
+      if (own.waitingCount === 0) {
+        search = undefined;
+        own.stop.abort();
+      }
     }
-    return await known;
+  };
+  return async (signal) => {
+    if (known === undefined || leftMs() <= 0) return await join(signal);
+    if (!(leftMs() < renewMs) || performance.now() < pauseEndMs) return known;
+    const linked = linkSignals([signal, AbortSignal.timeout(renewalMsMax)]);
+    await join(linked.signal)
+      .catch(() => (pauseEndMs = performance.now() + renewalMsMax))
+      .finally(linked[Symbol.dispose]);
+    return leftMs() <= 0 ? await join(signal) : known;
   };
 }
 

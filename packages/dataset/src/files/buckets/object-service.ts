@@ -34,8 +34,8 @@ export interface ObjectService {
   readonly copy: (copy: Copy, options: CopyOptions) => Promise<void>;
   /** Removes an object or a marker, if it exists. */
   readonly remove: (name: string, signal?: Signal) => Promise<void>;
-  /** Removes an object if it still has this version. undefined: not all stores with the protocol accept such a condition. */
-  readonly removeIf?: (name: string, version: string) => Promise<void>;
+  /** Removes an object that has this version. A retry does not remove a later version. */
+  readonly removeIf: (name: string, version: string) => Promise<void>;
 }
 
 export interface FoundObject {

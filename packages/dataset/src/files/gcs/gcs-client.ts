@@ -41,12 +41,13 @@ export async function openGcs(name: string, request: GcsRequest): Promise<HttpSt
   const url = withQuery(`${store.endpoint ?? "https://storage.googleapis.com"}/${path}`, query);
   const response = await openStore(request, {
     url: `gs:/${name}`,
+    address: url,
     bucket: splitName(name).host,
     publicBuckets: store.publicBuckets,
     logIn: store.logIn,
-    async send(hasLogin) {
-      const headers = { ...call.headers, ...(hasLogin && (await store.logIn()).headers) };
-      return await openHttp(url, { ...call, headers, follows: false, secureAgent: store.agent });
+    async send(hasLogin, signal) {
+      const headers = { ...call.headers, ...(hasLogin && (await store.logIn(request.signal)).headers) };
+      return await openHttp(url, { ...call, headers, signal, follows: false, secureAgent: store.agent });
     },
   });
   if (response.status !== 401) return response;

@@ -12,7 +12,7 @@ interface Login {
 export interface GcsSettings {
   /** The address of an emulator or a private endpoint. undefined: Google's public one. */
   readonly endpoint: string | undefined;
-  readonly logIn: () => Promise<Login>;
+  readonly logIn: (signal?: AbortSignal) => Promise<Login>;
   /** The remedy for a rejected login. */
   readonly remedy: string;
   readonly agent: Agent | undefined;

@@ -1,7 +1,7 @@
 import { createBackoff } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { Signal, Upload } from "../buckets/object-service.ts";
-import { storeRetries } from "../buckets/store-request.ts";
+import { briefRetries } from "../http/ask-service.ts";
 import { callGcs, uploadOf } from "./gcs-client.ts";
 
 /** Starts an upload. A part can be sent again, because the service ignores the bytes that it has already stored. */
@@ -15,7 +15,7 @@ export async function startResumable(name: string, signal: Signal): Promise<Uplo
 
   const send = async (part: Buffer, isLast: boolean): Promise<void> => {
     const [first, end] = [storedBytes, storedBytes + part.length];
-    const backoff = createBackoff(storeRetries, { signal });
+    const backoff = createBackoff(briefRetries, { signal });
     for (;;) {
       const body = part.subarray(storedBytes - first);
       const range = body.length === 0 ? "*" : `${storedBytes}-${end - 1}`;

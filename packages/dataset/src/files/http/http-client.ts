@@ -1,5 +1,7 @@
 import type { Agent, AgentOptions, IncomingHttpHeaders, IncomingMessage } from "node:http";
 import type { Agent as HttpsAgent } from "node:https";
+import { Readable } from "node:stream";
+import { offAbort, onAbort } from "@tutti/stdx";
 import { silentMsMax } from "./download-connection.ts";
 import { download } from "./http-download.ts";
 
@@ -15,8 +17,10 @@ export interface HttpCall {
   readonly method?: string;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: Uint8Array | string;
-  /** Follows redirects. Default: true. */
-  readonly follows?: boolean;
+  /** Follows redirects. A request with credentials must not leave its origin. Default: true. */
+  readonly follows?: boolean | "within the origin";
+  /** Ends the wait for the response, unless it is large. */
+  readonly signal?: AbortSignal | undefined;
   /** True if the answer may be large. Only for GET. */
   readonly isLarge?: boolean;
   /** True if the request must not be sent twice. Then it has a connection of its own. */
@@ -50,6 +54,7 @@ export async function openHttp(
     isLarge = false,
     isOnce = false,
     secureAgent,
+    signal,
     route = (url) => url,
   }: HttpCall = {},
 ): Promise<HttpStream> {
@@ -58,11 +63,13 @@ export async function openHttp(
     const agent = url.protocol === "https:" ? secureAgent : undefined;
     const answer =
       (isLarge && agent === undefined && isDirect(url) ? await download(url, headers) : undefined) ??
-      (await send(url, { method, headers, body, isOnce, agent }));
+      (await send(url, { method, headers, body, isOnce, agent, signal }));
     const { location } = answer.headers;
-    if (!follows || location === undefined || answer.status < 300 || count >= redirectsMax) return answer;
+    if (follows === false || location === undefined || answer.status < 300 || count >= redirectsMax) return answer;
+    const next = new URL(location, url);
+    if (follows !== true && next.origin !== url.origin) return answer;
     answer.body.resume();
-    url = route(new URL(location, url));
+    url = route(next);
   }
 }
 
@@ -72,11 +79,14 @@ interface Sent {
   readonly body: Uint8Array | string | undefined;
   readonly isOnce: boolean;
   readonly agent?: HttpsAgent | undefined;
+  readonly signal?: AbortSignal | undefined;
 }
 
-async function send(url: URL, { method, headers, body, isOnce, agent }: Sent): Promise<HttpStream> {
+async function send(url: URL, { method, headers, body, isOnce, agent, signal }: Sent): Promise<HttpStream> {
   const length = body === undefined ? {} : { "content-length": String(Buffer.byteLength(body)) };
   const sent = openRequest(url, { method, headers: { ...headers, ...length }, isOnce, agent });
+  const abort = (): void => void sent.request.destroy(new Error("the request was canceled"));
+  onAbort(signal, abort);
   sent.request.end(body);
   try {
     const response = await sent.response;
@@ -84,9 +94,29 @@ async function send(url: URL, { method, headers, body, isOnce, agent }: Sent): P
   } catch (thrown) {
     // The server may close a connection that waits. A busy process notices that too late.
     const isStale = sent.request.reusedSocket && (thrown as NodeJS.ErrnoException).code === "ECONNRESET";
-    if (!isStale) throw thrown;
-    return await send(url, { method, headers, body, isOnce: true, agent });
+    if (!isStale || isOnce) throw thrown;
+    return await send(url, { method, headers, body, isOnce: true, agent, signal });
+  } finally {
+    offAbort(signal, abort);
   }
+}
+
+/**
+ * Sends a request through `fetch`, and reads the whole response. Programs give registries and catalogs a proxy or client certificates
+ * by its global dispatcher, which `node:http` would bypass.
+ */
+export async function fetchHttp(
+  url: string,
+  call: Required<Pick<HttpCall, "headers" | "signal">> & {
+    readonly body?: string | URLSearchParams | undefined;
+    readonly follows: boolean;
+  },
+): Promise<HttpStream> {
+  const { headers, body, follows, signal = null } = call;
+  const redirect = follows ? "follow" : "manual";
+  const response = await fetch(url, { headers, redirect, signal, ...(body !== undefined && { method: "POST", body }) });
+  const content = Buffer.from(await response.arrayBuffer());
+  return { status: response.status, headers: Object.fromEntries(response.headers), body: Readable.from([content]) };
 }
 
 /** Sends a request, and reads the whole answer. */

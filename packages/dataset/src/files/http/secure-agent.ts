@@ -49,15 +49,15 @@ function openTunnel(
       headers,
       agent: false,
     });
-    const fail = (reason: string): void =>
-      reject(new Error(`the proxy ${proxy.origin} did not connect to ${target}: ${reason}`));
+    const fail = (reason: string, code?: string): void =>
+      reject(Object.assign(new Error(`the proxy ${proxy.origin} did not connect to ${target}: ${reason}`), { code }));
     request.setTimeout(silentMsMax, () => request.destroy(new Error(`no response for ${silentMsMax} ms`)));
     request.on("error", ({ message }) => fail(message));
     request.on("connect", ({ statusCode }, socket) => {
       socket.setTimeout(0);
       if (statusCode === 200) return resolve(socket);
       socket.destroy();
-      fail(`it responded with ${statusCode}`);
+      fail(`it responded with ${statusCode}`, statusCode === 403 || statusCode === 407 ? "PROXY_DENIED" : undefined);
     });
     request.end();
   });

@@ -2,6 +2,7 @@ import type { Agent } from "node:https";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { findBucketAgent } from "../buckets/bucket-agent.ts";
 import { askLibrary, renewing, type LoginLibrary } from "../buckets/credentials.ts";
+import type { HttpCall } from "../http/http-client.ts";
 import { readProfile } from "./aws-profile.ts";
 import { assumeRole, type WebIdentity } from "./web-identity.ts";
 import { readEnvironment } from "../read-environment.ts";
@@ -20,7 +21,7 @@ export interface AwsSettings {
   readonly endpoint: string | undefined;
   /** Returns the address of a bucket, without a final slash. */
   readonly addressOf: (bucket: string, region: string) => string;
-  readonly credentials: () => Promise<AwsCredentials>;
+  readonly credentials: (signal?: AbortSignal) => Promise<AwsCredentials>;
   /** True if the user has asked for requests without a signature. */
   readonly isAnonymous: boolean;
   /** undefined: there is no proxy, and no further authority. */
@@ -70,7 +71,9 @@ export async function findAwsSettings(profile: string | undefined): Promise<AwsS
       // A certificate does not cover the host of a bucket whose name has dots.
       return isVirtual && /^[\w-]+$/.test(bucket) ? root.replace("//", `//${bucket}.`) : `${root}/${bucket}`;
     },
-    credentials: renewing(() => findCredentials({ profile, stored, tokenService }, agent)),
+    credentials: renewing((signal) =>
+      findCredentials({ profile, stored, tokenService }, { secureAgent: agent, signal }),
+    ),
   };
 }
 
@@ -86,7 +89,7 @@ interface CredentialSources {
 
 async function findCredentials(
   { profile, stored, tokenService }: CredentialSources,
-  agent: Agent | undefined,
+  call: Pick<HttpCall, "secureAgent" | "signal">,
 ): Promise<AwsCredentials> {
   const { AWS_ACCESS_KEY_ID: id, AWS_SECRET_ACCESS_KEY: secret, AWS_SESSION_TOKEN: token } = readEnvironment();
   if (profile === undefined && id !== undefined && secret !== undefined) {
@@ -98,7 +101,7 @@ async function findCredentials(
     return { accessKeyId, secretAccessKey, sessionToken: stored.get("aws_session_token") };
   }
   const identity = webIdentityOf({ profile, stored, tokenService });
-  return await (identity === undefined ? askProviders(profile) : assumeRole(identity, agent));
+  return await (identity === undefined ? askProviders(profile) : assumeRole(identity, call));
 }
 
 function webIdentityOf({ profile, stored, tokenService: endpoint }: CredentialSources): WebIdentity | undefined {

@@ -1,7 +1,7 @@
 import type { Copy, CopyOptions } from "../buckets/object-service.ts";
 import { textIn } from "../text-in.ts";
 import { startMultipart } from "./multipart-upload.ts";
-import { callS3, callS3Long, parseS3Name, s3Failure } from "./s3-client.ts";
+import { callS3, parseS3Name, s3Failure } from "./s3-client.ts";
 
 const partBytesMin = 512 * 1024 * 1024;
 const partsMax = 10_000;
@@ -11,7 +11,7 @@ export async function copyObject({ from, to }: Copy, { check, signal }: CopyOpti
   check?.();
   const { bucket, key } = parseS3Name(from);
   const source = { "x-amz-copy-source": `/${bucket}/${key.split("/").map(encodeURIComponent).join("/")}` };
-  const response = await callS3Long(to, { method: "PUT", headers: source, signal });
+  const response = await callS3(to, { method: "PUT", headers: source, signal, isLong: true });
   if (response.status === 200 && !response.body.includes("<Error>")) return;
   const mayBeLarge = ["InvalidRequest", "EntityTooLarge"].includes(textIn(response.body.toString(), "Code"));
   const head = mayBeLarge ? await callS3(from, { method: "HEAD", signal }) : undefined;

@@ -1,7 +1,7 @@
 import type { StoreRequest } from "../buckets/store-request.ts";
 import type { HttpAnswer } from "../http/http-client.ts";
 import { textIn } from "../text-in.ts";
-import { callS3, callS3Long, s3Failure } from "./s3-client.ts";
+import { callS3, s3Failure } from "./s3-client.ts";
 
 /** An object whose parts are being written. It appears with `complete`. */
 export interface MultipartUpload {
@@ -40,7 +40,7 @@ export async function startMultipart(name: string, signal: AbortSignal | undefin
 
 /** Sends a write, and throws if it fails. A copy and the end of an upload may fail with the status 200 and an error in the body. */
 export async function writeS3(name: string, request: StoreRequest): Promise<HttpAnswer> {
-  const response = await callS3Long(name, request);
+  const response = await callS3(name, { ...request, isLong: true });
   if (response.status !== 200 || response.body.includes("<Error>")) throw s3Failure(name, response, true);
   return response;
 }

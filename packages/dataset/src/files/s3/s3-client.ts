@@ -1,17 +1,10 @@
+import { Readable } from "node:stream";
 import { AwsV4Signer } from "aws4fetch";
-import { createBackoff } from "@tutti/stdx";
 import type { DatasetError } from "../../base/dataset-error.ts";
 import { createKnownStores, type KnownStores } from "../buckets/known-stores.ts";
 import { splitName } from "../buckets/object-service.ts";
 import { storeFailure } from "../buckets/store-failure.ts";
-import {
-  encodeKey,
-  openStore,
-  withBody,
-  storeRetries,
-  withQuery,
-  type StoreRequest,
-} from "../buckets/store-request.ts";
+import { encodeKey, openStore, withBody, withQuery, type StoreRequest } from "../buckets/store-request.ts";
 import { openHttp, type HttpAnswer, type HttpStream } from "../http/http-client.ts";
 import { textIn } from "../text-in.ts";
 import { findAwsSettings, type AwsSettings } from "./aws-settings.ts";
@@ -42,33 +35,47 @@ export function parseS3Name(name: string): S3Name {
   return { profile: host.slice(0, Math.max(0, at)), bucket: host.slice(at + 1), key };
 }
 
+export interface S3Request extends StoreRequest {
+  /** True if it can fail after the status 200, with an error in the body, as a copy and the end of an upload do. */
+  readonly isLong?: boolean;
+  /** Asked before each retry of a removal, because an attempt without a response may have succeeded. */
+  readonly isDone?: () => Promise<boolean>;
+}
+
 /** Sends a request, as `openStore` does. */
-export async function openS3(name: string, request: StoreRequest = {}): Promise<HttpStream> {
+export async function openS3(name: string, request: S3Request = {}): Promise<HttpStream> {
   const { profile, bucket, key } = parseS3Name(name);
   const store = await s3Stores.get(profile);
   let region = store.regions.get(bucket) ?? store.region;
   let isRenewed = false;
   let redirectCount = 0;
+  let attemptCount = 0;
   return await openStore(request, {
     url: `s3:/${name}`,
     bucket,
     publicBuckets: store.publicBuckets,
-    logIn: async () => store.isAnonymous || (await store.credentials()),
-    async send(hasLogin) {
+    address: store.addressOf(bucket, region),
+    logIn: async (signal) => store.isAnonymous || (await store.credentials(signal)),
+    async send(hasLogin, signal) {
+      attemptCount += 1;
+      if (attemptCount > 1 && (await request.isDone?.()) === true)
+        return { status: 204, headers: {}, body: Readable.from([]) };
       const found = isRenewed ? await s3Stores.get(profile) : store;
       const url = withQuery(`${found.addressOf(bucket, region)}/${encodeKey(key)}`, request.query);
-      return await send(url, request, { found, region, isSigned: hasLogin && !found.isAnonymous });
+      return await send(url, request, { found, region, signal, isSigned: hasLogin && !found.isAnonymous });
     },
     review({ status, headers, body }) {
       const other = headers["x-amz-bucket-region"];
-      if (typeof other === "string" && other !== region && redirectCount < redirectsMax) {
+      if (status >= 300 && typeof other === "string" && other !== region && redirectCount < redirectsMax) {
         redirectCount += 1;
         region = other;
         store.regions.set(bucket, other);
         return "at once";
       }
-      if (status !== 400) return undefined;
+      if (status !== (request.isLong === true && status < 300 ? 200 : 400)) return undefined;
       const code = textIn(body.toString(), "Code");
+      if (status === 200)
+        return ["InternalError", "SlowDown", "ServiceUnavailable"].includes(code) ? "later" : undefined;
       // The response to HEAD has no body that could name the reason.
       if (!isRenewed && (code === "ExpiredToken" || request.method === "HEAD")) {
         isRenewed = true;
@@ -81,28 +88,23 @@ export async function openS3(name: string, request: StoreRequest = {}): Promise<
 }
 
 /** Sends a request, and reads the whole response. */
-export async function callS3(name: string, request: StoreRequest): Promise<HttpAnswer> {
+export async function callS3(name: string, request: S3Request): Promise<HttpAnswer> {
   return await withBody(await openS3(name, request));
 }
 
-/** Like `callS3`, for a copy and for the end of an upload. They can fail after the status 200, with an error in the body. */
-export async function callS3Long(name: string, request: StoreRequest): Promise<HttpAnswer> {
-  const backoff = createBackoff(storeRetries, request);
-  for (;;) {
-    const answer = await callS3(name, request);
-    const code = answer.status === 200 ? textIn(answer.body.toString(), "Code") : "";
-    if (!["InternalError", "SlowDown", "ServiceUnavailable"].includes(code) || !(await backoff.wait())) return answer;
-  }
+interface Attempt {
+  readonly found: AwsSettings;
+  readonly region: string;
+  readonly isSigned: boolean;
+  readonly signal: AbortSignal | undefined;
 }
 
-async function send(
-  url: URL,
-  { method = "GET", headers = {}, body, isLarge = false }: StoreRequest,
-  { found, region, isSigned }: { readonly found: AwsSettings; readonly region: string; readonly isSigned: boolean },
-): Promise<HttpStream> {
-  const call = { method, follows: false, isLarge, secureAgent: found.agent, ...(body !== undefined && { body }) };
+async function send(url: URL, request: S3Request, { found, region, isSigned, signal }: Attempt): Promise<HttpStream> {
+  const { method = "GET", headers = {}, body, isLarge = false, isDone } = request;
+  const route = { follows: false, isOnce: isDone !== undefined, secureAgent: found.agent };
+  const call = { ...route, method, isLarge, signal, ...(body !== undefined && { body }) };
   if (!isSigned) return await openHttp(url, { ...call, headers });
-  const { accessKeyId, secretAccessKey, sessionToken } = await found.credentials();
+  const { accessKeyId, secretAccessKey, sessionToken } = await found.credentials(request.signal);
   const signer = new AwsV4Signer({
     method,
     url: String(url),

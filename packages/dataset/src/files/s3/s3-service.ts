@@ -5,7 +5,7 @@ import { statusIn, tagOf } from "../file-version.ts";
 import { elementsOf, textIn } from "../text-in.ts";
 import { copyObject } from "./copy-object.ts";
 import { startMultipart, writeS3 } from "./multipart-upload.ts";
-import { callS3, openS3, parseS3Name, s3Failure, s3Stores } from "./s3-client.ts";
+import { callS3, openS3, parseS3Name, s3Failure, s3Stores, type S3Request } from "./s3-client.ts";
 
 const writerHeader = "x-amz-meta-tutti-writer";
 
@@ -50,12 +50,16 @@ export const s3Service: ObjectService = {
     if (response.status >= 300) throw s3Failure(`${directory}/`, response, true);
   },
   copy: copyObject,
-  async remove(name, signal) {
-    const response = await callS3(name, { method: "DELETE", signal });
-    // Some stores report a missing object.
-    if (response.status >= 300 && response.status !== 404) throw s3Failure(name, response, true);
-  },
+  remove: (name, signal) => remove(name, { signal }),
+  // Not all stores with this protocol accept a condition on a removal.
+  removeIf: (name, version) => remove(name, { isDone: async () => (await s3Service.look(name))?.version !== version }),
 };
+
+async function remove(name: string, request: S3Request): Promise<void> {
+  const response = await callS3(name, { ...request, method: "DELETE" });
+  // Some stores report a missing object.
+  if (response.status >= 300 && response.status !== 404) throw s3Failure(name, response, true);
+}
 
 async function listPage(bucket: string, { prefix, reach, after, token, signal }: PageRequest): Promise<Page> {
   const query = {

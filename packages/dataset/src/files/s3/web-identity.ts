@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
-import type { Agent } from "node:https";
 import { DatasetError } from "../../base/dataset-error.ts";
-import { callHttp } from "../http/http-client.ts";
+import { askService } from "../http/ask-service.ts";
+import { bodyOf, openHttp, type HttpCall } from "../http/http-client.ts";
 import { textIn } from "../text-in.ts";
 import { unreachable } from "../unreachable.ts";
 import type { AwsCredentials } from "./aws-settings.ts";
@@ -15,10 +15,18 @@ export interface WebIdentity {
   readonly endpoint: string;
 }
 
+/** The service sends these with the status 400. */
+const transientCodes: readonly string[] = [
+  "Throttling",
+  "ThrottlingException",
+  "RequestLimitExceeded",
+  "IDPCommunicationError",
+];
+
 /** Exchanges the token for credentials. */
 export async function assumeRole(
   { role, tokenFile, session, endpoint }: WebIdentity,
-  secureAgent: Agent | undefined,
+  call: Pick<HttpCall, "secureAgent" | "signal">,
 ): Promise<AwsCredentials> {
   const what = `the credentials of the role ${role}`;
   // Others renew the token in the file.
@@ -33,12 +41,18 @@ export async function assumeRole(
     WebIdentityToken: token.trim(),
   });
   const headers = { "content-type": "application/x-www-form-urlencoded" };
-  const answer = await callHttp(endpoint, { method: "POST", headers, body: String(body), secureAgent }).catch(
-    (thrown: unknown) => {
-      throw unreachable(what, thrown);
-    },
-  );
-  const text = answer.body.toString();
+  const answer = await askService({
+    address: endpoint,
+    signal: call.signal,
+    // Readers of public buckets must not wait for a service that they cannot reach.
+    attemptsMin: 1,
+    send: () =>
+      openHttp(endpoint, { ...call, method: "POST", headers, body: String(body), follows: "within the origin" }),
+    review: (response) => (transientCodes.includes(textIn(String(response.body), "Code")) ? "later" : undefined),
+  }).catch((thrown: unknown) => {
+    throw unreachable(what, thrown);
+  });
+  const text = String(await bodyOf(answer.body));
   if (answer.status !== 200) {
     const reason = [textIn(text, "Code"), textIn(text, "Message")].filter(Boolean).join(": ");
     throw new DatasetError(

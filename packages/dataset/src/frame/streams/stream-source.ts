@@ -73,6 +73,8 @@ export interface SourceBatch {
   readonly skipsBadRecords: boolean;
   /** The zone of timestamps that have none. */
   readonly timeZone: string;
+  /** Aborts when the query gives up this batch. */
+  readonly signal?: AbortSignal;
   /** Reports a record that is left out. Throws its error if the query does not skip malformed records. */
   reject(record: BadRecord): void;
   /**

@@ -14,10 +14,17 @@ const inDirectory = (name: string): string => path.join(directory, name);
 /** A token service that knows one token. Each answer has other credentials, which end after `lifeMs`. */
 let lifeMs = 3_600_000;
 let count = 0;
+/** The responses that precede the next credentials. */
+let failures: (readonly [status: number, code: string, location?: string])[] = [];
 const tokenService = createServer((request, response) => {
   const chunks: Buffer[] = [];
   request.on("data", (chunk: Buffer) => chunks.push(chunk));
   request.on("end", () => {
+    const [status, code, location = ""] = failures.shift() ?? [];
+    if (status !== undefined)
+      return void response
+        .writeHead(status, location === "" ? {} : { location })
+        .end(`<Error><Code>${code}</Code></Error>`);
     const form = new URLSearchParams(Buffer.concat(chunks).toString());
     const isKnown =
       form.get("WebIdentityToken") === "signed-token" && form.get("RoleArn") === "arn:aws:iam::1:role/reader";
@@ -63,6 +70,7 @@ source_profile = lake
   vi.stubEnv("AWS_ENDPOINT_URL_STS", `http://127.0.0.1:${(tokenService.address() as AddressInfo).port}`);
   vi.stubEnv("AWS_EC2_METADATA_DISABLED", "true");
   count = 0;
+  failures = [];
   lifeMs = 3_600_000;
 });
 afterEach(() => vi.unstubAllEnvs());
@@ -105,6 +113,22 @@ test("a web identity gives the credentials of its role, which are renewed before
   const profile = await findAwsSettings("pod");
   expect(await profile.credentials()).toMatchObject({ accessKeyId: "id-2" });
   expect(await profile.credentials()).toMatchObject({ accessKeyId: "id-3" });
+});
+
+test("a throttled request for credentials is repeated, and valid credentials outlive a failed renewal", async () => {
+  lifeMs = 50_000;
+  failures = [[400, "Throttling"]];
+  const { credentials } = await findAwsSettings("pod");
+  expect(await credentials()).toMatchObject({ accessKeyId: "id-1" });
+  failures = [[403, "AccessDenied"]];
+  expect([await credentials(), failures]).toMatchObject([{ accessKeyId: "id-1" }, []]);
+});
+
+test("the token follows a redirect only within its origin", async () => {
+  failures = [[307, "", "/regional"]];
+  expect(await (await findAwsSettings("pod")).credentials()).toMatchObject({ accessKeyId: "id-1" });
+  failures = [[307, "", process.env["AWS_ENDPOINT_URL_STS"]?.replace("127.0.0.1", "localhost") ?? ""]];
+  await expect((await findAwsSettings("pod")).credentials()).rejects.toThrow("responded with 307");
 });
 
 test("the token service is at AWS_ENDPOINT_URL if it has no address of its own", async () => {

@@ -48,6 +48,13 @@ function killAt(isLast: (request: ObjectRequest) => boolean): void {
   let isDead = false;
   store.fail = (request) => {
     isDead ||= isLast(request);
+    const found = store.objects.get(claim);
+    // This process would take over its own claim at once.
+    if (isDead && found !== undefined)
+      store.objects.set(claim, {
+        ...found,
+        body: Buffer.from(String(found.body).replace('"owner":"', '"owner":"other ')),
+      });
     return isDead && ["PUT", "DELETE"].includes(request.method) ? 403 : undefined;
   };
 }
@@ -119,7 +126,7 @@ test.for(["append", "overwrite"] as const)(
   },
 );
 
-test("a table skips the files of a killed append to its location, and rejects those of a killed overwrite", async () => {
+test("a table skips the files of a killed append or overwrite of its location", async () => {
   await using own = createContext({
     settings: { "spark.sql.warehouse.dir": `${directory}/house` },
     sqlReadsFiles: true,
@@ -131,7 +138,7 @@ test("a table skips the files of a killed append to its location, and rejects th
   expect(await own.sparkSql`select * from t`.count()).toBe(2);
   store.objects.clear();
   await killPartitioned("overwrite");
-  await expect(own.sparkSql`select * from t`.count()).rejects.toThrow("is being committed");
+  expect(await own.sparkSql`select * from t`.count()).toBe(2);
 });
 
 test("a claim that meets another request is repeated, but not forever", async () => {
@@ -246,4 +253,32 @@ test("an append says that it waits for another writer, and continues after it", 
   store.objects.delete(claim);
   await appended;
   expect(await own.read.csv("s3://lake/out").count()).toBe(2);
+});
+
+test("a process takes over its own abandoned claim at once", async () => {
+  let isCut = false;
+  store.fail = (request) => ((isCut ||= isCopy(request)) && request.method !== "GET" ? 403 : undefined);
+  await expect(numbers.saveAsTextFile("s3://lake/out")).rejects.toThrow(/403/);
+  expect(names()).toContain(claim);
+  store.fail = () => undefined;
+  await numbers.saveAsTextFile("s3://lake/out");
+  expect(await tutti.textFile("s3://lake/out").count()).toBe(6);
+});
+
+test("a removal whose response is lost does not take the claim of the next writer", async () => {
+  store.fail = ({ method, key }) => {
+    if (method !== "DELETE" || key !== claim) return undefined;
+    store.put(claim, "of the next writer");
+    store.fail = () => undefined;
+    return 500;
+  };
+  await numbers.saveAsTextFile("s3://lake/out");
+  expect(String(store.objects.get(claim)?.body)).toBe("of the next writer");
+});
+
+test("a store that has responded gets more than five attempts", async () => {
+  let failureCount = 0;
+  store.fail = (request) => (isCopy(request) && (failureCount += 1) <= 5 ? 500 : undefined);
+  await tutti.rangeFrame(3).write.csv("s3://lake/out");
+  expect(await tutti.read.csv("s3://lake/out").count()).toBe(3);
 });

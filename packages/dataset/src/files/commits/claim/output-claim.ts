@@ -1,3 +1,4 @@
+import { randomUUID } from "node:crypto";
 import { DatasetError } from "../../../base/dataset-error.ts";
 import { writeIf } from "../../buckets/conditional-write.ts";
 import type { ObjectService } from "../../buckets/object-service.ts";
@@ -12,6 +13,11 @@ export const staleMs: number = 5 * 60_000;
 const renewMs = 30_000;
 /** An owner that could not renew its claim for this time changes nothing more, well before others take it over. */
 const trustMs = 2 * 60_000;
+
+/** Starts the `owner` of each claim of this thread. */
+const threadId = randomUUID();
+/** The owners of this thread that are still at work. Its other claims are abandoned, also those whose creation had no response. */
+const liveOwners = new Set<string>();
 
 /** Tells which files of an output count while they change. */
 export interface OutputState {
@@ -78,36 +84,49 @@ export async function findClaim(
   const renewedMs = renewed === "" ? (await service.look(name, signal))?.status.modifiedMs || NaN : Date.parse(renewed);
   // Both times are of the clock of the store.
   const ageMs = Date.parse(date) - renewedMs;
-  const state = parseState(answer.body.toString());
+  const { state, owner = "" } = parseClaim(answer.body.toString());
+  const isAbandoned = owner.startsWith(threadId) && !liveOwners.has(owner);
   return {
     state,
     tag: etag,
-    isStale: ageMs > staleMs || state?.isReleased === true,
-    staleAt: new Date(Date.now() + Math.max(0, staleMs - (ageMs || 0))),
+    isStale: ageMs > staleMs || state?.isReleased === true || isAbandoned,
+    staleAt: new Date(Date.now() + (isAbandoned ? 0 : Math.max(0, staleMs - (ageMs || 0)))),
   };
 }
 
 /** Claims an output. undefined: another writer has it. Takes over a stale claim, with its state. */
 export async function claimOutput(service: ObjectService, output: string): Promise<OutputClaim | undefined> {
-  const created = await writeIf(service, { name: claimOf(output), content: textOf(unchanged), expected: undefined });
-  if (created !== undefined) return holdClaim(service, output, unchanged, created);
-  const found = await findClaim(service, output);
-  if (found?.isStale !== true || found.state === undefined) return undefined;
-  const state = found.state.isReleased === true ? unchanged : found.state;
-  const taken = await writeIf(service, { name: claimOf(output), content: textOf(state), expected: found.tag });
-  return taken === undefined ? undefined : holdClaim(service, output, state, taken);
+  const owner = `${threadId} ${randomUUID()}`;
+  const take = async (state: OutputState, expected: string | undefined): Promise<OutputClaim | undefined> => {
+    const tag = await writeIf(service, { name: claimOf(output), content: textOf(state, owner), expected });
+    return tag === undefined ? undefined : holdClaim(service, { output, owner, state, tag });
+  };
+  let claim: OutputClaim | undefined;
+  liveOwners.add(owner);
+  try {
+    claim = await take(unchanged, undefined);
+    const found = claim === undefined ? await findClaim(service, output) : undefined;
+    if (found?.isStale === true && found.state !== undefined)
+      claim = await take(found.state.isReleased === true ? unchanged : found.state, found.tag);
+    return claim;
+  } finally {
+    if (claim === undefined) liveOwners.delete(owner);
+  }
 }
 
-function holdClaim(service: ObjectService, output: string, first: OutputState, firstTag: string): OutputClaim {
+function holdClaim(
+  service: ObjectService,
+  first: { readonly output: string; readonly owner: string; readonly state: OutputState; readonly tag: string },
+): OutputClaim {
+  const { output, owner } = first;
   const name = claimOf(output);
-  let state = first;
-  let tag = firstTag;
+  let { state, tag } = first;
   let renewedMs = performance.now();
   let last: Promise<void> = Promise.resolve();
 
   const write = async (next: OutputState): Promise<void> => {
     const startMs = performance.now();
-    const written = await writeIf(service, { name, content: textOf(next), expected: tag });
+    const written = await writeIf(service, { name, content: textOf(next, owner), expected: tag });
     if (written === undefined) {
       renewedMs = -Infinity;
       throw lost(service.urlOf(output));
@@ -128,6 +147,10 @@ function holdClaim(service: ObjectService, output: string, first: OutputState, f
   const check = (): void => {
     if (performance.now() - renewedMs > trustMs) throw lost(service.urlOf(output));
   };
+  const abandon = (): void => {
+    clearInterval(timer);
+    liveOwners.delete(owner);
+  };
 
   return {
     get state() {
@@ -135,33 +158,37 @@ function holdClaim(service: ObjectService, output: string, first: OutputState, f
     },
     change: inTurn,
     check,
-    abandon: () => clearInterval(timer),
+    abandon,
     async release() {
       clearInterval(timer);
-      await last;
-      check();
-      // If the response is lost, the retry may find the claim of the next writer.
-      await (service.removeIf?.(name, tag) ?? service.remove(name)).catch(async (thrown: unknown) => {
-        if (!isDenied(thrown)) throw thrown;
-        await write({ ...unchanged, isReleased: true });
-      });
+      try {
+        await last;
+        check();
+        await service.removeIf(name, tag).catch(async (thrown: unknown) => {
+          if (!isDenied(thrown)) throw thrown;
+          await write({ ...unchanged, isReleased: true });
+        });
+      } finally {
+        abandon();
+      }
     },
   };
 }
 
 /** The time makes each version differ, so that its tag does, too. */
-function textOf(state: OutputState): string {
-  return `${JSON.stringify({ renewed: new Date().toISOString(), ...state })}\n`;
+function textOf(state: OutputState, owner: string): string {
+  return `${JSON.stringify({ renewed: new Date().toISOString(), owner, ...state })}\n`;
 }
 
-function parseState(text: string): OutputState | undefined {
+function parseClaim(text: string): { readonly state?: OutputState; readonly owner?: string } {
   try {
-    const { surplus, isWhole, lacksSuccess = false, isReleased = false } = JSON.parse(text) as Partial<OutputState>;
+    const stored = JSON.parse(text) as Partial<OutputState> & { readonly owner?: unknown };
+    const { surplus, isWhole, lacksSuccess = false, isReleased = false, owner } = stored;
     return Array.isArray(surplus) && typeof isWhole === "boolean"
-      ? { surplus, isWhole, lacksSuccess, isReleased }
-      : undefined;
+      ? { state: { surplus, isWhole, lacksSuccess, isReleased }, owner: String(owner) }
+      : {};
   } catch {
-    return undefined;
+    return {};
   }
 }
 
