@@ -5,7 +5,8 @@ import { missingAmong } from "../../files/missing-files.ts";
 import { syncDirectory } from "../../files/sync-files.ts";
 import type { FileContent } from "../../files/file-content.ts";
 import { checkpointRemedy, readCheckpointFile } from "../checkpoint/checkpoint-file.ts";
-import { movedName, nameInTable } from "./moved-name.ts";
+import { followTable } from "./follow-table.ts";
+import { movedName } from "./moved-name.ts";
 
 /** A file that a stream has found. Checkpoints store it. */
 export interface KnownFile {
@@ -158,24 +159,29 @@ export class FoundFiles {
     const [name, to] = [this.#nameOf(group), this.#source];
     const stored = (await readCheckpointFile(name)) as StoredGroup;
     if (Array.isArray(stored)) {
-      const files = stored.map((path) =>
-        path === null ? null : { path: this.#isTable ? nameInTable(path, to) : path },
-      );
-      const upgraded = { ...group, previousEnd: this.count, files };
-      this.#append(upgraded);
-      return await this.#replace(upgraded, files);
+      const files = stored.map((path) => (path === null ? null : { path }));
+      return await this.#upgrade({ ...group, previousEnd: this.count, files }, undefined);
     }
     if (stored.format !== 2)
       throw new DatasetError("unreadable", `checkpoint file ${name} has an unknown format; upgrade Tutti`);
     const { previousEnd = group.first } = stored;
     if (this.count < previousEnd)
       warnOnce("TUTTI_REPEATED_DATA", `${this.#lossUpTo(previousEnd)}; it reads those that still exist again`);
+    if (this.#isTable && stored.source !== to)
+      return await this.#upgrade({ ...group, previousEnd, files: stored.files }, stored.source);
     const move = { from: stored.source, to };
     this.#append({
       ...group,
       previousEnd,
       files: stored.files.map((file) => file && { ...file, path: movedName(file.path, move) }),
     });
+  }
+
+  /** Appends a group, and stores it in the present format, with the present source. */
+  async #upgrade(group: FileGroup, from: string | undefined): Promise<void> {
+    const files = this.#isTable ? await followTable(group.files, { from, to: this.#source }) : group.files;
+    this.#append({ ...group, files });
+    await this.#replace(group, files);
   }
 
   #lossUpTo(end: number): string {
