@@ -4,6 +4,9 @@ import { createRemoteCopies } from "../files/remote-copies.ts";
 import type {
   EngineUsage,
   ExplainDetail,
+  EmbeddedResources,
+  EngineDialect,
+  EngineStreams,
   FrameEngine,
   QueryRun,
   RowStore,
@@ -19,7 +22,7 @@ import { numberedNames } from "../plan/column-names.ts";
 import type { Schema } from "../plan/data-type.ts";
 import { explainStages } from "../plan/physical/explain-stages.ts";
 import type { ScanNode } from "../plan/plan-node.ts";
-import type { ResolvedHole, ResolvedPlan, TextFlow, TextPlan } from "../plan/resolved-plan.ts";
+import type { ResolvedHole, ResolvedPlan, TextPlan } from "../plan/resolved-plan.ts";
 import type { FrameSplit } from "../rdd/frame-split.ts";
 import type { EngineConnection } from "./connection/engine-connection.ts";
 import { lendJsFunctions } from "./connection/js-plan-functions.ts";
@@ -52,7 +55,30 @@ import { checkSave } from "./write/check-save.ts";
 export class DuckDbEngine implements FrameEngine {
   readonly rowStore: RowStore;
   readonly checkSave: typeof checkSave = checkSave;
-  readonly checkStage: typeof stagingOf = stagingOf;
+  readonly nameQuote: FrameEngine["nameQuote"] = '"';
+  readonly textTitle: string = "SQL";
+  readonly sinks: FrameEngine["sinks"] = {
+    kind: "staging",
+    check: stagingOf,
+    stage: (...parts) => this.#stage(...parts),
+  };
+  readonly dialect: EngineDialect = {
+    partsOf: (text, scope) => this.#partsOf(text, scope),
+    sparkDifferencesOf: (text, written, scope) =>
+      this.#host.withConnection((connection) => sparkDifferencesOf(text, written, connection), scope),
+  };
+  readonly streams: EngineStreams = {
+    flowOf: (text, streams) =>
+      this.#host.withConnection((connection) => flowOfText(text, streams, connection), QueryScope.root()),
+    open: (localOf) => this.#openStream(localOf),
+    releaseFiles: (names) => releaseFiles(names, { ...this.#tools, connections: this.#connections.open }),
+  };
+  readonly embedded: EmbeddedResources = {
+    forgetFiles: (scan) => this.#tools.scans.forgetListing(scan),
+    setTimeZone: (timeZone) => this.#connections.setTimeZone(timeZone),
+    usage: () => this.#usage(),
+    close: () => this.#close(),
+  };
   readonly #sqlReadsFiles: boolean;
   readonly #connections: ContextConnections;
   readonly #host: EngineHost;
@@ -90,11 +116,7 @@ export class DuckDbEngine implements FrameEngine {
     );
   }
 
-  forgetFiles(scan: ScanNode): void {
-    this.#tools.scans.forgetListing(scan);
-  }
-
-  partsOf(text: TextPlan, scope: QueryScope): Promise<readonly string[]> {
+  #partsOf(text: TextPlan, scope: QueryScope): Promise<readonly string[]> {
     return this.#host.withConnection((connection) => {
       const compileValue = (hole: ResolvedHole): Promise<string> =>
         this.#compileText({ ...text, parts: ["", ""], holes: [hole], views: [] }, connection);
@@ -102,15 +124,7 @@ export class DuckDbEngine implements FrameEngine {
     }, scope);
   }
 
-  sparkDifferencesOf(text: TextPlan, written: string, scope: QueryScope): Promise<readonly string[]> {
-    return this.#host.withConnection((connection) => sparkDifferencesOf(text, written, connection), scope);
-  }
-
-  flowOf(text: TextPlan, streams: readonly number[]): Promise<TextFlow> {
-    return this.#host.withConnection((connection) => flowOfText(text, streams, connection), QueryScope.root());
-  }
-
-  openStream(localOf: (plan: ResolvedPlan) => QueryRun["local"]): StreamEngine {
+  #openStream(localOf: (plan: ResolvedPlan) => QueryRun["local"]): StreamEngine {
     const stream: StreamEngine = openStreamEngine({
       connect: this.#connections.connectLasting,
       compile: this.#host.compile,
@@ -159,7 +173,7 @@ export class DuckDbEngine implements FrameEngine {
     return this.#withQuery(whole, run, (runner) => runner.save(target));
   }
 
-  async stage(whole: ResolvedPlan, target: SinkTarget, run: QueryRun): Promise<StagedRows> {
+  async #stage(whole: ResolvedPlan, target: SinkTarget, run: QueryRun): Promise<StagedRows> {
     const staging = stagingOf(whole.schema, target);
     try {
       return await this.#withQuery(whole, { ...run, writeId: target.job.id }, (runner) =>
@@ -203,15 +217,7 @@ export class DuckDbEngine implements FrameEngine {
     );
   }
 
-  releaseFiles(names: readonly string[]): Promise<void> {
-    return releaseFiles(names, { ...this.#tools, connections: this.#connections.open });
-  }
-
-  setTimeZone(timeZone: string): void {
-    this.#connections.setTimeZone(timeZone);
-  }
-
-  async usage(): Promise<EngineUsage> {
+  async #usage(): Promise<EngineUsage> {
     const sql = "SELECT sum(memory_usage_bytes), sum(temporary_storage_bytes) FROM duckdb_memory()";
     const [[memory, spilled] = []] = await this.#host.withConnection(
       (connection) => connection.rows(sql, "brief"),
@@ -220,7 +226,7 @@ export class DuckDbEngine implements FrameEngine {
     return { memoryBytes: Number(memory), spilledBytes: Number(spilled) };
   }
 
-  async close(): Promise<void> {
+  async #close(): Promise<void> {
     await Promise.allSettled(Array.from(this.#streams, (stream) => stream.close()));
     await this.#connections.close();
     await Promise.all([this.#tools.copies.close(), this.#tools.remoteCopies.close()]);

@@ -390,7 +390,7 @@ class FrameHandle extends FrameActions implements Methods {
     const { schema } = struct;
     const plan = this.session.later(schema, async (own) => {
       const { rowStore } = await this.session.host.engine();
-      const inTasks = await rowStore?.storeMapped?.({ schema, step, split: (scope) => this.split(scope) }, own);
+      const inTasks = await rowStore.storeMapped?.({ schema, step, split: (scope) => this.split(scope) }, own);
       if (inTasks !== undefined) return inTasks;
       const linked = streamSignal && linkSignals([own.signal, streamSignal]);
       const scope = linked ? own.child(linked.signal) : own;

@@ -89,7 +89,7 @@ export abstract class FrameActions {
         parts.push(...((await this.session.host.explainStream?.(this.session, this.plan)) ?? []));
       await add("Tables", "tables");
       await add("Stages", "stages");
-      if (sql) await add(engine.textTitle ?? "SQL", "text");
+      if (sql) await add(engine.textTitle, "text");
       if (analyze) await add("Engine", "profile", await this.session.prepare(query, resolved));
       return parts.join("\n\n");
     });

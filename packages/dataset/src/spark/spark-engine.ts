@@ -61,11 +61,6 @@ export function createSparkEngine(host: SparkHost, queries: SparkQueries): Frame
 
   return {
     ...createFrameBridge(host, queries),
-    needsRows(text) {
-      let readsKept = false;
-      walkPlan(text, ({ kind }) => (readsKept ||= kind === "kept"));
-      return readsKept || !isQuery(text);
-    },
     async schemaOf(source, options) {
       if (source.kind !== "scan") return await schemaOfText(source, options);
       if (source.source !== undefined) return await schemaOfTable(source, host, options);
@@ -119,8 +114,15 @@ export function createSparkEngine(host: SparkHost, queries: SparkQueries): Frame
         `${directory} already exists; choose another path, or the mode "overwrite" or "append"`,
       );
     },
-    saveTable: (plan, target, run) => saveTable({ session, queries, plan, target, run }),
-    writeTable: (plan, target, run) => writeTable({ ...host, ...target, queries, plan, run }),
+    catalog: {
+      needsRows(text) {
+        let readsKept = false;
+        walkPlan(text, ({ kind }) => (readsKept ||= kind === "kept"));
+        return readsKept || !isQuery(text);
+      },
+      saveTable: (plan, target, run) => saveTable({ session, queries, plan, target, run }),
+    },
+    sinks: { kind: "described", write: (plan, target, run) => writeTable({ ...host, ...target, queries, plan, run }) },
     nameQuote: "`",
     textTitle: "Physical Plan",
     async explain(plan, detail, options) {

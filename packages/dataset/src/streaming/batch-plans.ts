@@ -29,11 +29,11 @@ export class BatchPlans {
   #dropping: Promise<void> = Promise.resolve();
 
   constructor(session: FrameSession, engine: FrameEngine) {
-    if (engine.openStream === undefined) throw new TypeError("the engine does not run the batches of streams");
+    if (engine.streams === undefined) throw new TypeError("the engine does not run the batches of streams");
     this.#session = session;
     this.#scope = session.queries.scope;
     this.known = new KnownRows(session);
-    this.engine = engine.openStream(session.presentRowsOf);
+    this.engine = engine.streams.open(session.presentRowsOf);
   }
 
   get signal(): AbortSignal {
@@ -155,7 +155,7 @@ export class BatchPlans {
     this.#kept.clear();
     this.#deferred.clear();
     this.#settled.clear();
-    if (this.#files.size > 0) await (await this.#session.host.loadedEngine())?.releaseFiles?.([...this.#files]);
+    if (this.#files.size > 0) await (await this.#session.host.loadedEngine())?.streams?.releaseFiles([...this.#files]);
     this.#files.clear();
   }
 

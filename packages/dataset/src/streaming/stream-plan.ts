@@ -50,7 +50,7 @@ async function withFlows(session: FrameSession, stream: StreamPlan): Promise<Res
   const flows = new Map<ResolvedPlan, TextFlow | undefined>();
   for (const text of texts) {
     const streams = streamsOf(text);
-    if (streams.length > 0) flows.set(text, await (await session.host.engine()).flowOf?.(text, streams));
+    if (streams.length > 0) flows.set(text, await (await session.host.engine()).streams?.flowOf(text, streams));
   }
   if (flows.size === 0) return stream.root;
   return foldPlan<ResolvedPlan>(stream.root, (node, madeOf) => {

@@ -59,7 +59,7 @@ export function createWarehouseRunner(session: FrameSession, deltaTable: unknown
           "invalid-argument",
           "the time zone cannot change while a stream of the context runs; use another context",
         );
-      (await session.host.engine()).setTimeZone?.(timeZone);
+      (await session.host.engine()).embedded?.setTimeZone(timeZone);
       session.host.timeZone = timeZone;
     },
   };

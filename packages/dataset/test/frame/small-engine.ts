@@ -71,6 +71,11 @@ export function createSmallEngine(): FrameEngine {
       );
       return written?.rowCount ?? 0;
     },
+    checkSave: async () => true,
+    sinks: { kind: "described", write: () => Promise.reject(refused("sinks")) },
+    rowStore: { storeRdd: () => Promise.reject(refused("stored rows")) },
+    nameQuote: '"',
+    textTitle: "SQL",
     explain: async (plan, detail) => (detail === "text" ? `interprets ${plan.kind}` : undefined),
     split: async (plan, _, run) =>
       Array.from(batchesOf(rowsOf(plan, run), plan.schema.length), (batch) => ({

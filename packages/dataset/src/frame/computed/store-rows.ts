@@ -23,7 +23,7 @@ export async function storeBatches(
   { host, schema, scope }: StoreParts,
 ): Promise<LocalRows> {
   const { rowStore } = await host.engine();
-  if (rowStore?.storeBatches !== undefined && schema !== undefined)
+  if (rowStore.storeBatches !== undefined && schema !== undefined)
     return await rowStore.storeBatches(schema, batches, scope);
   const rows: Row[] = [];
   for await (const batch of batches) for (const row of batch) rows.push(row as Row);
@@ -39,8 +39,8 @@ export async function storeRdd(
   const job = rdd instanceof RddHandle ? frameJobOf(rdd) : undefined;
   // The tasks of this context cannot read what the workers of another one keep.
   const isReachable =
-    job !== undefined && ((!job.isRemote && rowStore?.storeBatches !== undefined) || host.ownsRdd?.(rdd) === true);
-  if (rowStore !== undefined && schema !== undefined && isReachable) return await rowStore.storeRdd(schema, job, scope);
+    job !== undefined && ((!job.isRemote && rowStore.storeBatches !== undefined) || host.ownsRdd?.(rdd) === true);
+  if (schema !== undefined && isReachable) return await rowStore.storeRdd(schema, job, scope);
   return rowsInMemory((await rdd.collect({ signal: scope.signal })) as Row[], schema);
 }
 

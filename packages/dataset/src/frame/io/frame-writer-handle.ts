@@ -215,12 +215,12 @@ async function writeTable(
       partitionBy: partitionNames(resolved, state),
       layout: layoutOfWrite(plan, resolved.schema),
     };
-    const { saveTable } = await session.host.engine();
-    if (saveTable === undefined)
+    const { catalog } = await session.host.engine();
+    if (catalog === undefined)
       await (await sql.runner()).saveTable?.(plan, target, { settings, database: database.value ?? [], query });
     else {
       const prepared = await session.prepare(query, resolved);
-      query.rowCount = await saveTable(prepared.plan, target, prepared.run);
+      query.rowCount = await catalog.saveTable(prepared.plan, target, prepared.run);
     }
     await refreshCaches(session, [partsOfName(table)]);
     return { table, rowCount: query.rowCount };
@@ -288,7 +288,7 @@ async function writeFrame(
       layout,
       ...(isDynamic && { committer: replacePartitions(directory, partitionBy, query.scope) }),
     };
-    if (session.needsPreparing(resolved) && (await engine.checkSave?.(resolved.schema, target, query.scope)) === false)
+    if (session.needsPreparing(resolved) && !(await engine.checkSave(resolved.schema, target, query.scope)))
       return { directory, rowCount: 0 };
     const { plan: prepared, run } = await session.prepare(query, resolved);
     query.rowCount = await reportingAbort(() => engine.save(prepared, target, run), signal);

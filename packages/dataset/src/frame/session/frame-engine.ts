@@ -157,21 +157,6 @@ export type ExplainDetail = "tables" | "stages" | "text" | "profile";
 export interface FrameEngine {
   /** Returns the columns of files, or of a text in the engine's own language. Runs a text only if it is a command. */
   readonly schemaOf: (source: ScanNode | TextPlan, run: SchemaRun) => Promise<Schema>;
-  /** True if `schemaOf` needs the rows and kept results that a text reads. */
-  readonly needsRows?: (text: TextPlan) => boolean;
-  /** Called unless a query on the scan directly follows `schemaOf`. Until then, the engine may keep its listing for that query. */
-  readonly forgetFiles?: (scan: ScanNode) => void;
-  /** Returns the parts of a text as the engine must run them. Default: unchanged. */
-  readonly partsOf?: (text: TextPlan, scope: QueryScope) => Promise<readonly string[]>;
-  /**
-   * Describes the constructs of a text that have another meaning in Spark SQL. `written` is the text as the user wrote it.
-   * undefined: the engine's SQL is Spark's.
-   */
-  readonly sparkDifferencesOf?: (text: TextPlan, written: string, scope: QueryScope) => Promise<readonly string[]>;
-  /** Parses a text, and finds out how it uses the inputs that are streams. undefined: the engine does not run streams. */
-  readonly flowOf?: (text: TextPlan, streams: readonly number[]) => Promise<TextFlow>;
-  /** `localOf` returns the rows from JavaScript that a plan reads. undefined: the engine does not run the batches of streams. */
-  readonly openStream?: (localOf: (plan: ResolvedPlan) => QueryRun["local"]) => StreamEngine;
   readonly run: (plan: ResolvedPlan, run: QueryRun) => AsyncGenerator<ColumnBatch>;
   /** Computes a result once and keeps it. Nodes of the kind `kept` read it by this id. Returns its number of rows, if that is known. */
   readonly keep: (plan: ResolvedPlan, id: string, run: QueryRun) => Promise<number | undefined>;
@@ -179,35 +164,79 @@ export interface FrameEngine {
   readonly drop: (ids: readonly string[]) => Promise<void>;
   /** Writes a result and returns its number of rows. */
   readonly save: (plan: ResolvedPlan, target: SaveTarget, run: QueryRun) => Promise<number>;
-  /** Writes a result to a table and returns its number of rows. undefined: the warehouse keeps the tables. */
-  readonly saveTable?: (plan: ResolvedPlan, target: TableTarget, run: QueryRun) => Promise<number>;
-  /** Runs the tasks of a write to a sink, without committing it. undefined: the engine cannot call sinks. */
-  readonly stage?: (plan: ResolvedPlan, target: SinkTarget, run: QueryRun) => Promise<StagedRows>;
-  /** Throws if `save` would reject its target. False if it would write nothing. undefined: only the write itself can tell. */
-  readonly checkSave?: (schema: Schema, target: SaveTarget, scope: QueryScope) => Promise<boolean>;
+  /** Throws if `save` would reject its target. False if it would write nothing. */
+  readonly checkSave: (schema: Schema, target: SaveTarget, scope: QueryScope) => Promise<boolean>;
+  /** Describes how the engine runs a plan. undefined: the engine has no such detail, or runs the plan as a single stage. */
+  readonly explain: (plan: ResolvedPlan, detail: ExplainDetail, run: QueryRun) => Promise<string | undefined>;
+  /** The quote around names in the engine's SQL. */
+  readonly nameQuote: '"' | "`";
+  /** Heading of the detail `text`. */
+  readonly textTitle: string;
+  /** Cuts a result into about `count` parts for the tasks of an RDD. */
+  readonly split: (plan: ResolvedPlan, count: number, run: QueryRun) => Promise<readonly FrameSplit[]>;
+  readonly rowStore: RowStore;
+  readonly sinks: StagingSinks | DescribedSinks;
+  /** undefined: the engine's SQL is Spark's. */
+  readonly dialect?: EngineDialect;
+  /** undefined: the engine does not run the batches of streams. */
+  readonly streams?: EngineStreams;
+  /** undefined: the engine is a server. */
+  readonly embedded?: EmbeddedResources;
+  /** undefined: the warehouse keeps the tables. */
+  readonly catalog?: EngineCatalog;
+}
+
+/** The engine calls the sinks in its tasks. */
+interface StagingSinks {
+  readonly kind: "staging";
+  /** Runs the tasks of a write to a sink, without committing it. */
+  readonly stage: (plan: ResolvedPlan, target: SinkTarget, run: QueryRun) => Promise<StagedRows>;
   /** Throws if `stage` would reject these columns. */
-  readonly checkStage?: (schema: Schema, target: SinkTarget) => void;
-  /** Runs a whole write to a sink by its member `spark`, and returns the number of rows. undefined: the engine has `stage`. */
-  readonly writeTable?: (
+  readonly check: (schema: Schema, target: SinkTarget) => void;
+}
+
+/** The sinks describe their writes to the engine, by their member `spark`. */
+interface DescribedSinks {
+  readonly kind: "described";
+  /** Runs a whole write, and returns the number of rows. */
+  readonly write: (
     plan: ResolvedPlan,
     target: Pick<SinkTarget, "sink" | "job"> & Pick<SaveTarget, "layout">,
     run: QueryRun,
   ) => Promise<number>;
-  /** Describes how the engine runs a plan. undefined: the engine has no such detail, or runs the plan as a single stage. */
-  readonly explain: (plan: ResolvedPlan, detail: ExplainDetail, run: QueryRun) => Promise<string | undefined>;
-  /** The quote around names in the engine's SQL. Default: the double quote. */
-  readonly nameQuote?: "`";
-  /** Heading of the detail `text`. Default: SQL. */
-  readonly textTitle?: string;
-  /** Cuts a result into about `count` parts for the tasks of an RDD. */
-  readonly split: (plan: ResolvedPlan, count: number, run: QueryRun) => Promise<readonly FrameSplit[]>;
+}
+
+export interface EngineDialect {
+  /** Returns the parts of a text as the engine must run them. */
+  readonly partsOf: (text: TextPlan, scope: QueryScope) => Promise<readonly string[]>;
+  /** Describes the constructs of a text that have another meaning in Spark SQL. `written` is the text as the user wrote it. */
+  readonly sparkDifferencesOf: (text: TextPlan, written: string, scope: QueryScope) => Promise<readonly string[]>;
+}
+
+export interface EngineStreams {
+  /** Parses a text, and finds out how it uses the inputs that are streams. */
+  readonly flowOf: (text: TextPlan, streams: readonly number[]) => Promise<TextFlow>;
+  /** `localOf` returns the rows from JavaScript that a plan reads. */
+  readonly open: (localOf: (plan: ResolvedPlan) => QueryRun["local"]) => StreamEngine;
   /** Removes the local copies of files that will not be read again. */
-  readonly releaseFiles?: (names: readonly string[]) => Promise<void>;
-  /** undefined: the engine reads only rows in memory. */
-  readonly rowStore?: RowStore;
+  readonly releaseFiles: (names: readonly string[]) => Promise<void>;
+}
+
+/** The state of an engine in this process. */
+export interface EmbeddedResources {
+  /** Called unless a query on the scan directly follows `schemaOf`. Until then, the engine may keep its listing for that query. */
+  readonly forgetFiles: (scan: ScanNode) => void;
   /** Changes the zone of later queries. */
-  readonly setTimeZone?: (timeZone: string) => void;
-  readonly usage?: () => Promise<EngineUsage>;
+  readonly setTimeZone: (timeZone: string) => void;
+  readonly usage: () => Promise<EngineUsage>;
   /** Ends all statements, and removes temporary files. Called when the context closes. */
-  readonly close?: () => Promise<void>;
+  readonly close: () => Promise<void>;
+}
+
+/** The engine has its own tables, and runs the commands on them. */
+interface EngineCatalog {
+  /** True if `schemaOf` needs the rows and kept results that a text reads. */
+  readonly needsRows: (text: TextPlan) => boolean;
+  /** Writes a result to a table and returns its number of rows. */
+  readonly saveTable: (plan: ResolvedPlan, target: TableTarget, run: QueryRun) => Promise<number>;
 }

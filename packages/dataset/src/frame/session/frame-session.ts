@@ -103,13 +103,13 @@ export function createFrameSession(host: FrameHost): FrameSession {
     release: (...attachments) => kept.release(attachments),
     async usage() {
       const engine = queries.scope.signal.aborted ? undefined : await host.loadedEngine();
-      const ofEngine = (await engine?.usage?.()) ?? { memoryBytes: 0, spilledBytes: 0 };
+      const ofEngine = (await engine?.embedded?.usage()) ?? { memoryBytes: 0, spilledBytes: 0 };
       return { ...ofEngine, cachedCount: kept.count, storedBytes: rows.storedBytes };
     },
     async close() {
       await queries.close();
       await kept.close();
-      await (await host.loadedEngine())?.close?.();
+      await (await host.loadedEngine())?.embedded?.close();
       await Promise.all([rows.close(), spools.close()]);
     },
   };

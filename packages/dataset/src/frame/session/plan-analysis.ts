@@ -107,7 +107,7 @@ export function createPlanAnalysis(host: FrameHost, { spools, withRows }: Analys
     { parts: given, holes: [input], isNarrow }: SqlNode,
     engine: FrameEngine,
   ): readonly string[] => {
-    const nameQuote = engine.nameQuote ?? '"';
+    const { nameQuote } = engine;
     const parts = given.with(-1, withoutTerminator(given.at(-1) ?? "", nameQuote));
     if (isNarrow !== true || input?.kind !== "frame") return parts;
     const { schema } = analyzePlan(input.plan, environment);
@@ -120,7 +120,7 @@ export function createPlanAnalysis(host: FrameHost, { spools, withRows }: Analys
     for (const leaf of leavesOf(plan)) {
       if (leaf.kind === "deferred" && !environment.known.has(leaf))
         await look(await loadDeferred(leaf, scope), scope, inferred);
-      if (leaf.kind === "scan") engine.forgetFiles?.(leaf);
+      if (leaf.kind === "scan") engine.embedded?.forgetFiles(leaf);
       const storing = leaf.kind === "scan" ? spools.whenStored(leaf.paths) : undefined;
       if (storing !== undefined) await untilAborted(() => storing, scope.signal);
       if (schemas.has(leaf) || (leaf.kind === "scan" && leaf.schema !== undefined)) continue;
@@ -141,7 +141,7 @@ export function createPlanAnalysis(host: FrameHost, { spools, withRows }: Analys
 
   const lookAtText = async (leaf: SqlNode, scope: QueryScope, inferred: PlanNode[]): Promise<void> => {
     const engine = await host.engine();
-    const isOpen = host.sqlDialect === undefined && engine.sparkDifferencesOf !== undefined;
+    const isOpen = host.sqlDialect === undefined && engine.dialect !== undefined;
     const readAsSpark = isOpen ? sparkReadings.get(leaf.parts) : undefined;
     const valuesOf = async (query: PlanNode): Promise<readonly LiteralValue[]> => {
       await look(query, scope, inferred);
@@ -149,16 +149,16 @@ export function createPlanAnalysis(host: FrameHost, { spools, withRows }: Analys
     };
     try {
       const named = { ...leaf, parts: subqueryParts(leaf, engine) };
-      const listed = engine.partsOf === undefined ? named.parts : await withPivotLists(named, valuesOf);
+      const listed = engine.dialect === undefined ? named.parts : await withPivotLists(named, valuesOf);
       const text = analyzeSqlText({ ...leaf, parts: listed }, environment);
-      const parts = (await engine.partsOf?.(text, scope)) ?? text.parts;
+      const parts = (await engine.dialect?.partsOf(text, scope)) ?? text.parts;
       sqlParts.set(leaf, parts);
       const schema =
-        engine.needsRows?.(text) === true && !readsStream(leaf)
+        engine.catalog?.needsRows(text) === true && !readsStream(leaf)
           ? await withRows(optimize({ ...text, parts }), scope, (plan, run) => engine.schemaOf(plan as TextPlan, run))
           : await engine.schemaOf({ ...text, parts }, { scope, local: columnsIn(text) });
       if (readAsSpark !== undefined)
-        (await engine.sparkDifferencesOf?.(text, leaf.parts.join(" "), scope))?.forEach(warnOfDialect);
+        (await engine.dialect?.sparkDifferencesOf(text, leaf.parts.join(" "), scope))?.forEach(warnOfDialect);
       schemas.set(leaf, schema);
     } catch (thrown) {
       throw readAsSpark === undefined ? thrown : withDialectHint(thrown, readAsSpark, environment);
@@ -188,7 +188,7 @@ export function createPlanAnalysis(host: FrameHost, { spools, withRows }: Analys
       const inferred: PlanNode[] = [];
       const analyzed = await analyze(plan, scope, inferred);
       const engine = await host.loadedEngine();
-      for (const leaf of inferred) if (leaf.kind === "scan") engine?.forgetFiles?.(leaf);
+      for (const leaf of inferred) if (leaf.kind === "scan") engine?.embedded?.forgetFiles(leaf);
       return analyzed;
     },
     resolve: async (plan, scope) => {

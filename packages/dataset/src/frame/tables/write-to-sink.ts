@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { assert, warnOnce } from "@tutti/stdx";
+import { warnOnce } from "@tutti/stdx";
 import { throwIfAborted } from "../../base/aborted.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { shorten } from "../../base/shorten.ts";
@@ -53,13 +53,13 @@ async function runWrite(
       typeof sink === "object" && sink !== null ? `an object with ${Object.keys(sink).join(", ")}` : shorten(sink);
     throw new DatasetError("invalid-argument", `write.to: the sink must have a name and a method begin, got ${got}`);
   }
-  const engine = await session.host.engine();
-  if (engine.stage === undefined && sink.spark?.write === undefined)
+  const { sinks } = await session.host.engine();
+  if (sinks.kind === "described" && sink.spark?.write === undefined)
     throw new DatasetError(
       "invalid-argument",
       `Spark cannot write to the sink ${sink.name}, which does not describe its writes to Spark; fetch the rows with toLocal(context), and write them there`,
     );
-  if (engine.stage !== undefined && layoutOf(plan)?.isMaximum === false)
+  if (sinks.kind === "staging" && layoutOf(plan)?.isMaximum === false)
     warnOnce(
       "TUTTI_IGNORED_OPTION",
       "write.to ignores repartition; the option partitionCount of the context decides the number of tasks",
@@ -82,13 +82,13 @@ async function runWrite(
     frames: session.host.frames(),
   });
   // The program's functions may cost money and take hours. A write that stayed open meanwhile would have an old version and timestamp.
-  if (sink.allowsDryRun === true && engine.stage !== undefined && session.needsPreparing(resolved)) {
+  if (sink.allowsDryRun === true && sinks.kind === "staging" && session.needsPreparing(resolved)) {
     const job: WriteJob = { ...newJob(), beginChange: () => () => undefined };
     const write = await beginWrite(sink, job);
     if (write === undefined) return 0;
     try {
       const rules = await resolveRules(session, { write, columns: write.schema ?? schema, scope });
-      engine.checkStage?.(resolved.schema, { sink, job, write, rules });
+      sinks.check(resolved.schema, { sink, job, write, rules });
     } finally {
       await abortWrite(sink, write);
     }
@@ -102,14 +102,13 @@ async function runWrite(
   throwIfAborted(signal);
   if (sink.announcesChanges !== true) scope.changes.add();
   const job = newJob();
-  if (engine.writeTable !== undefined)
-    return finish(await engine.writeTable(prepared, { sink, job, layout: layoutOf(plan) }, run));
-  assert(engine.stage !== undefined, "an engine has stage or writeTable");
+  if (sinks.kind === "described")
+    return finish(await sinks.write(prepared, { sink, job, layout: layoutOf(plan) }, run));
   const write = await beginWrite(sink, job);
   if (write === undefined) return finish(0);
   try {
     const rules = await resolveRules(session, { write, columns: write.schema ?? schema, scope });
-    const { results, rowCount } = await engine.stage(prepared, { sink, job, write, rules }, run);
+    const { results, rowCount } = await sinks.stage(prepared, { sink, job, write, rules }, run);
     throwIfAborted(signal);
     // The error of a commit is not replaced by that of the signal, because it may say that the outcome is unknown.
     await callStore(sink, () => write.commit(results));

@@ -30,10 +30,7 @@ import type { MapRowsArgs } from "./worker/frame-tasks.ts";
 type MappedStage = Pick<Stage, "name" | "exportName" | "args" | "closures" | "module">;
 
 /** Connects the frames of a Spark session with its RDDs. Rows stay on the cluster in both directions. */
-export function createFrameBridge(
-  host: SparkHost,
-  queries: SparkQueries,
-): Required<Pick<FrameEngine, "split" | "rowStore">> {
+export function createFrameBridge(host: SparkHost, queries: SparkQueries): Pick<FrameEngine, "split" | "rowStore"> {
   const { executor } = host;
   const { jar } = executor;
   /** A job releases the frames that it reads. This releases those that were only planned. */
