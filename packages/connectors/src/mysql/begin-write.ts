@@ -1,8 +1,6 @@
 import { hash } from "node:crypto";
 import type { Row, RowWrite, WriteJob } from "@tutti/dataset";
-import { invalidArgument } from "../shared/check-store-options.ts";
-import { keyNamesOf, matchColumn, repeatedKey, tableExists } from "../shared/database-writes.ts";
-import { isBatchWritten } from "../shared/is-batch-written.ts";
+import { checkWriteJob, hasRowsToWrite, keyNamesOf, matchColumn, repeatedKey } from "../shared/database-writes.ts";
 import { RowSpool } from "../shared/row-spool.ts";
 import { checkTarget } from "./check-target.ts";
 import { columnsOf, statusOf } from "./column-types.ts";
@@ -49,14 +47,9 @@ export async function beginWrite(
 
 async function planWrite(session: Session, options: CheckedOptions, job: WriteJob): Promise<PlannedWrite | undefined> {
   const { name, table, server, upsertKey } = options;
-  const { stream, mode } = job;
-  if (table === undefined) throw invalidArgument("mysqlTable: a write requires table, got query");
-  if (job.partitionBy.length > 0)
-    throw invalidArgument("mysqlTable: partitionBy does not apply; create a partitioned table, and write to it");
+  checkWriteJob("mysqlTable", table, job);
   const exists = (await statusOf(session, table)) !== undefined;
-  if (exists && mode === "ignore") return undefined;
-  if (exists && mode === "errorIfExists") throw tableExists(name);
-  if (stream && isBatchWritten(stream.batch, (await lastBatchOf(session, table, stream.queryId)) ?? -1))
+  if (!(await hasRowsToWrite(job, { name, exists, lastBatchOf: (id) => lastBatchOf(session, table, id) })))
     return undefined;
   const existing = exists ? await columnsOf(session, options) : [];
   const columns = job.schema.map((field) =>

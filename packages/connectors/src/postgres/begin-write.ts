@@ -1,7 +1,7 @@
 import type { RowWrite, WriteJob } from "@tutti/dataset";
 import { invalidArgument } from "../shared/check-store-options.ts";
-import { keyNamesOf, matchColumn, tableExists } from "../shared/database-writes.ts";
-import { batchOfMissingTable, isBatchWritten } from "../shared/is-batch-written.ts";
+import { checkWriteJob, hasRowsToWrite, keyNamesOf, matchColumn } from "../shared/database-writes.ts";
+import { batchOfMissingTable } from "../shared/is-batch-written.ts";
 import { columnsOfRelation, findRelation, relationsBelow, type Relation } from "./catalog.ts";
 import type { PlannedWrite } from "./commit-write.ts";
 import { localWrite } from "./local-write.ts";
@@ -44,11 +44,7 @@ type PreparedWrite = PlannedWrite & { readonly changedOids: readonly number[] };
 
 /** undefined: there is nothing to write. */
 export async function prepareWrite(options: CheckedOptions, job: WriteJob): Promise<PreparedWrite | undefined> {
-  if (options.table === undefined) throw invalidArgument("postgresTable: a write requires table, got query");
-  if (job.partitionBy.length > 0)
-    throw invalidArgument(
-      "postgresTable: partitionBy does not apply; create a partitioned table in PostgreSQL, and write to it",
-    );
+  checkWriteJob("postgresTable", options.table, job);
   return await withSession(accessOf(options, job.signal), (session) => planWrite(session, options, job));
 }
 
@@ -85,16 +81,15 @@ async function findTarget(session: Session, options: CheckedOptions): Promise<Ta
 async function planWrite(session: Session, options: CheckedOptions, job: WriteJob): Promise<PreparedWrite | undefined> {
   const { name, upsertKey = [] } = options;
   const { relation, ...place } = await findTarget(session, options);
-  if (relation !== undefined && job.mode === "ignore") return undefined;
-  if (relation !== undefined && job.mode === "errorIfExists") throw tableExists(name);
+  const exists = relation !== undefined;
+  if (!(await hasRowsToWrite(job, { name, exists, lastBatchOf: (id) => lastBatchOf(session, place, id) })))
+    return undefined;
   const existing = relation && (await columnsOfRelation(session, relation));
   const columns = job.schema.map((field): WrittenColumn =>
     existing === undefined ? createdColumn(field) : writtenColumn(field.type, matchColumn(field, existing, name)),
   );
   const key = keyNamesOf(upsertKey, columns);
-  const { stream, mode } = job;
-  if (stream !== undefined && isBatchWritten(stream.batch, (await lastBatchOf(session, place, stream.queryId)) ?? -1))
-    return undefined;
+  const { mode } = job;
   await checkPrivilege(session, { ...place, relation });
   // An upsert that has only its key changes no existing row.
   const updatesRows = key.length > 0 && columns.some(({ field }) => !key.includes(field.name));

@@ -1,12 +1,36 @@
 // Rules that the writes to all SQL databases share.
-import { DatasetError, type Field } from "@tutti/dataset";
+import { DatasetError, type Field, type WriteJob } from "@tutti/dataset";
 import { findByName } from "./find-by-name.ts";
+import { isBatchWritten } from "./is-batch-written.ts";
 
 export function tableExists(name: string): DatasetError {
   return new DatasetError(
     "output-exists",
     `${name} already exists; use write.mode("append") or write.mode("overwrite")`,
   );
+}
+
+/** Throws unless a write names a table, and has no option of files. */
+export function checkWriteJob<Table>(caller: string, table: Table | undefined, job: WriteJob): asserts table is Table {
+  if (table === undefined) throw new DatasetError("invalid-argument", `${caller}: a write requires table, got query`);
+  if (job.partitionBy.length > 0)
+    throw new DatasetError(
+      "invalid-argument",
+      `${caller}: partitionBy does not apply; create a partitioned table in the database, and write to it`,
+    );
+}
+
+interface WrittenTable {
+  readonly name: string;
+  readonly exists: boolean;
+  readonly lastBatchOf: (queryId: string) => Promise<number | undefined>;
+}
+
+/** False if the mode ignores the table, or if it has this batch of a stream. Throws if the mode forbids the table. */
+export async function hasRowsToWrite({ mode, stream }: WriteJob, table: WrittenTable): Promise<boolean> {
+  if (table.exists && mode === "ignore") return false;
+  if (table.exists && mode === "errorIfExists") throw tableExists(table.name);
+  return stream === undefined || !isBatchWritten(stream.batch, (await table.lastBatchOf(stream.queryId)) ?? -1);
 }
 
 export const transactionRetries = { attemptsMax: 10, firstDelayMs: 20, delayMsMax: 1000 } as const;

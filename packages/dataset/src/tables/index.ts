@@ -27,6 +27,7 @@ export {
 } from "./contract-table.ts";
 export { avroRecords } from "./avro-records.ts";
 export { callService, type ServiceCall } from "../files/http/call-service.ts";
+export { murmurHash3 } from "../base/murmur-hash3.ts";
 export { isOnSpark } from "./is-on-spark.ts";
 export { sinkContract, type SinkContractStore } from "./sink-contract.ts";
 export { sourceContract } from "./source-contract.ts";
