@@ -56,6 +56,18 @@ const orderRules: IForbiddenRuleType[] = datasetLayers.flatMap((layer, index) =>
 export const datasetLayerRules: readonly IForbiddenRuleType[] = [
   ...orderRules,
   {
+    name: "dataset-readers-know-no-commit-protocol",
+    comment: "read through findFiles or listTableFiles, which use files/commits/read-committed.ts",
+    severity: "error",
+    from: { path: "^packages/dataset/src/", pathNot: inDataset(["files/commits/", "files/location.ts"]) },
+    to: {
+      path: inDataset(
+        ["claim/", "rename/", "write-markers.ts", "log/find-logged.ts"].map((name) => `files/commits/${name}`),
+      ),
+      pathNot: inDataset(["files/commits/rename/commit-by-rename.ts"]),
+    },
+  },
+  {
     name: "dataset-has-no-cycle-through-the-engine",
     comment: "a public interface must not import the file that implements it",
     severity: "error",

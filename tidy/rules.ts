@@ -58,8 +58,16 @@ const hiddenState: readonly { pattern: RegExp; within: RegExp; except: readonly 
   {
     pattern: /\bnew AsyncLocalStorage\b/g,
     within: queryCode,
-    except: ["accumulator.ts", "enclosing-work.ts", "job-label.ts", "location.ts", "query-stop.ts"],
+    except: ["accumulator.ts", "ask-service.ts", "enclosing-work.ts", "job-label.ts", "location.ts", "query-stop.ts"],
     instead: "pass the state as an argument, or as a field of QueryScope",
+  },
+  {
+    pattern: /\b(?:(?:\w*[fF]iles|storage)\.list|treeOf|dataFilesIn|withListing|readdir(?:Sync)?|opendir)\(/g,
+    within:
+      /^packages\/(?:dataset\/src\/(?:rdd|frame|warehouse|streaming\/sources|duckdb\/scan)|connectors\/src\/hive)\//,
+    // Two list a checkpoint, and two the files that a command must remove or must not adopt.
+    except: ["found-files.ts", "removed-files.ts", "drop-objects.ts", "create-table.ts"],
+    instead: "list files with rows by findFiles or listTableFiles, which leave out what is not committed",
   },
   {
     pattern: /\bprocess\.emitWarning\(/g,

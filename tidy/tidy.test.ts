@@ -47,6 +47,7 @@ describe("tidy finds", () => {
     ["state that hangs on a signal", "packages/dataset/src/a.ts", "new WeakMap<AbortSignal, number>();", "scope"],
     ["a set of errors", "packages/connectors/src/a.ts", "new WeakSet<Error>();", "scope"],
     ["a new asynchronous storage", "packages/dataset/src/a.ts", "new AsyncLocalStorage();", "scope"],
+    ["a reader that lists by itself", "packages/dataset/src/rdd/a.ts", "place.files.list(name);", "scope"],
     ["a warning without a code", edge, 'process.emitWarning("a");', "scope"],
     ["an enum", edge, "export enum A { B }", "syntax"],
     ["a namespace", edge, "export namespace A { export const b = 1; }", "syntax"],

@@ -189,7 +189,10 @@ const evidence: Readonly<Record<string, readonly [Evidence, ...Evidence[]]>> = {
   // Files after a power cut
   "A write to a local disk": [publishing("main", "files and directories are synced before a write resolves")],
   "New files reach the disk": [publishing("main", "new files are synced before their commit")],
-  "Tutti's readers see all rows": [dataset("files/publish/append-files.long", "an append that is killed")],
+  "After an interrupted write": [
+    dataset("files/publish/append-files.long", "an append that is killed"),
+    publishing("run-kills", "each reader at each kill point"),
+  ],
   "If a checkpoint of a Delta table": [damagedCheckpoint("an earlier checkpoint replaces a damaged one")],
   "If one of those commits": [damagedCheckpoint("only if they are complete")],
   "On a [file system]": [publishing("run-contract", "Each write keeps all rows")],
