@@ -49,7 +49,7 @@ export default defineConfig({
     maxWorkers: availableParallelism() + 1,
     testTimeout: hangMs,
     hookTimeout: hangMs,
-    expect: { poll: { timeout: hangMs } },
+    expect: { poll: { timeout: 60_000 } },
     projects: [
       ...packages.map((name) => ({
         extends: true as const,

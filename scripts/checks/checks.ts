@@ -70,7 +70,12 @@ export function listChecks({ isShort }: { readonly isShort: boolean }): readonly
     {
       name: "scaled",
       group: "extras",
-      commands: ["test", "test:long"].map((name) => ["env", `TUTTI_SCALE=${isShort ? 2 : 10}`, ...script(name)]),
+      // Vitest prints the seed of the order, which `--sequence.seed` replays.
+      commands: ["test", "test:long"].map((name) => [
+        "env",
+        `TUTTI_SCALE=${isShort ? 2 : 10}`,
+        ...script(name, "--sequence.shuffle"),
+      ]),
       tools: longTools,
     },
     { name: "plants", group: "extras", commands: [script("test:plants")] },

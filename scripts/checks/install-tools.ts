@@ -37,8 +37,16 @@ function missingTools(wanted: readonly Tool[]): readonly (typeof tools)[Tool][] 
 
 /** Returns an instruction for each missing tool that `commandsToInstall` cannot install. */
 export function manualInstallations(wanted: readonly Tool[]): readonly string[] {
-  return missingTools(wanted).flatMap((tool) =>
-    "manual" in tool ? [`${tool.probe[0]} is missing; install it with ${tool.manual}`] : [],
+  return allInstallations(wanted.filter((name) => "manual" in tools[name]));
+}
+
+/** Returns an instruction for each missing tool. */
+export function allInstallations(wanted: readonly Tool[]): readonly string[] {
+  return [...new Set(wanted)].flatMap((name) =>
+    missingTools([name]).map(
+      (tool) =>
+        `${name} is missing; install it with ${"manual" in tool ? tool.manual : `\`apt-get install ${tool.debian}\``}`,
+    ),
   );
 }
 

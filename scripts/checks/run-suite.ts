@@ -4,6 +4,7 @@ import { once } from "node:events";
 import { globSync } from "node:fs";
 import path from "node:path";
 import { createInterface } from "node:readline";
+import { allInstallations } from "./install-tools.ts";
 import { scriptOf, suites, type Suite, type SuiteKind } from "./suites.ts";
 import { countsOf, isSummaryLine } from "./summary-line.ts";
 
@@ -67,6 +68,8 @@ async function runAndCount(chosen: Suite): Promise<void> {
   child.once("exit", () => setTimeout(() => child.stdout?.destroy(), drainMsMax).unref());
   await once(child, "close");
   const { passed, failed } = countsOf(summary, child.exitCode === 0);
+  // Flags may leave out the checks that need a program, so a missing one does not prevent the start.
+  if (failed > 0) for (const line of allInstallations(chosen.tools ?? [])) console.error(line);
   // Programs that read JSON expect it in the last line of the standard output.
   const output = flags.includes("--json") ? process.stderr : process.stdout;
   output.write(`${passed} passed, ${failed} failed\n`);

@@ -11,7 +11,7 @@ export interface Suite {
   readonly about: string;
   /** Relative to the root of the repository. It fails with its exit status, and may end with `N passed, N failed`. */
   readonly program: string;
-  /** Programs that `.ci/run` installs first. */
+  /** Programs that `.ci/run` installs first. A run by hand names the missing ones. */
   readonly tools?: readonly Tool[];
   /** A root script that `.ci/run` runs first. */
   readonly before?: string;
@@ -153,6 +153,15 @@ export const suites: readonly Suite[] = [
     tools: [...java, "micromamba", "openssl"],
     nightly: "",
     short: "--only job",
+  },
+  {
+    kind: "interop",
+    name: "spark-sample",
+    about: "a few checks each of Delta, PostgreSQL, SQL jobs, streams and models on one Spark server",
+    program: "packages/connectors/test/spark/sample-main.ts",
+    tools: [...java, "micromamba", "openssl"],
+    sample: "",
+    nightly: "",
   },
   {
     kind: "interop",
@@ -516,7 +525,8 @@ export const suites: readonly Suite[] = [
   {
     kind: "stress",
     name: "publishing",
-    about: "runs each writer of files on each kind of file system and bucket, and traces its syncs",
+    about:
+      "runs each writer of files on each kind of file system and bucket, traces its syncs, and runs each reader after each kill",
     program: "packages/connectors/test/publishing/main.ts",
     tools: ["cc", "strace"],
     sample: "--sample",

@@ -81,7 +81,8 @@ function initialize(kind: string, directory: string): readonly string[] {
     return [program, ...common, "--loose-mysqlx=0"];
   }
   // `mariadb-install-db` needs programs of other packages.
-  const [script = ""] = globSync("/usr/share/{mysql,mariadb}/*_system_tables.sql");
+  const [script] = globSync("/usr/share/{mysql,mariadb}/*_system_tables.sql");
+  if (script === undefined) throw new Error("mariadbd is missing; install Debian's package mariadb-server-core");
   mkdirSync(path.join(directory, "data"));
   const input = `CREATE DATABASE mysql;\nUSE mysql;\n${readFileSync(script, "utf8")}`;
   execFileSync("/usr/sbin/mariadbd", [...common, "--bootstrap"], { input, stdio: "pipe" });

@@ -21,6 +21,11 @@ export interface TestPostgres {
   readonly close: () => Promise<void>;
 }
 
+const keepsAccess: readonly string[] = [
+  ...["--reuid=65534", "--regid=65534", "--clear-groups", "--securebits=+no_setuid_fixup"],
+  ...["--inh-caps=+dac_override", "--ambient-caps=+dac_override"],
+];
+
 export async function startPostgres(bin: string = fetchFromConda("postgresql", "18")): Promise<TestPostgres> {
   const directory = mkdtempSync(path.join(tmpdir(), "tutti-postgres-"));
   const [port = 0] = await freePorts(1);
@@ -33,12 +38,27 @@ export async function startPostgres(bin: string = fetchFromConda("postgresql", "
     return path.join(directory, name);
   });
   if (user !== undefined) for (const name of [directory, ...files]) chownSync(name, user.uid, user.gid);
-  const options = { ...user, cwd: directory };
+  const options = { cwd: directory };
+  // That user may be unable to enter the clone, which has the programs. Then it keeps root's right to pass directories.
+  const needsRight =
+    user !== undefined && spawnSync(path.join(bin, "initdb"), ["--version"], { ...user, ...options }).status !== 0;
+  const commandOf = (program: string, args: readonly string[]): [string, readonly string[], { readonly cwd: string }] =>
+    needsRight
+      ? ["setpriv", [...keepsAccess, path.join(bin, program), ...args], options]
+      : [path.join(bin, program), args, { ...user, ...options }];
   const locale = ["-E", "UTF8", "--locale-provider=icu", "--icu-locale=en-US", "--locale=C"];
   execFileSync(
-    path.join(bin, "initdb"),
-    ["-D", "data", "-U", "tester", "-A", "scram-sha-256", "--pwfile=password", "--no-sync", ...locale],
-    options,
+    ...commandOf("initdb", [
+      "-D",
+      "data",
+      "-U",
+      "tester",
+      "-A",
+      "scram-sha-256",
+      "--pwfile=password",
+      "--no-sync",
+      ...locale,
+    ]),
   );
   const url = `postgres://tester@127.0.0.1:${port}/postgres`;
   const psql = (sql: string): readonly string[] => {
@@ -74,7 +94,8 @@ export async function startPostgres(bin: string = fetchFromConda("postgresql", "
       "",
       ...settings.flatMap((one) => ["-c", one]),
     ];
-    server = spawn(path.join(bin, "postgres"), args, { ...options, stdio: "ignore" });
+    const [program, words, how] = commandOf("postgres", args);
+    server = spawn(program, words, { ...how, stdio: "ignore" });
     await eventually(() => psql("SELECT 1"), 60_000);
   };
   const stop: TestPostgres["stop"] = async (how = "fast") => {

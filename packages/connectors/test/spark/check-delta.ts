@@ -3,9 +3,9 @@ import { col, expr, lit, struct, t, timestamp } from "@tutti/dataset";
 import { stream } from "@tutti/dataset/streaming";
 import { collectWarnings } from "@tutti/testkit";
 import { deltaTable, type DeltaOptions } from "../../src/delta/index.ts";
-import { checkSame, failureOf, newName, type ClusterTrial } from "./cluster-trial.ts";
+import { checkSame, failureOf, newName, type ClusterTrial, type SparkTrial } from "./cluster-trial.ts";
 
-export async function checkDeltaWrites(trial: ClusterTrial): Promise<void> {
+export async function checkDeltaWrites(trial: SparkTrial): Promise<void> {
   const { check, tutti, spark } = trial;
   await checkSame(trial, "Delta: each mode writes the same versions", async (context, name) => {
     const table = (options: DeltaOptions = {}) => deltaTable(`s3://lake/${name}`, options);
@@ -93,7 +93,7 @@ export async function checkDeltaWrites(trial: ClusterTrial): Promise<void> {
   });
 }
 
-export async function checkDeltaChanges(trial: ClusterTrial): Promise<void> {
+export async function checkDeltaChanges(trial: SparkTrial): Promise<void> {
   const { tutti } = trial;
   await checkSame(trial, "Delta: merge, update and delete give the same rows and counts", async (context, name) => {
     const table = deltaTable(`s3://lake/${name}`, { mergeSchema: true });

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { inspect } from "node:util";
 import { expr, type SparkWriter } from "@tutti/dataset";
 import type { PostgresTable } from "../../src/postgres/index.ts";
-import { checkSame, failureOf, newName, tableOf, type ClusterTrial } from "./cluster-trial.ts";
+import { checkSame, failureOf, newName, tableOf, type ClusterTrial, type SparkTrial } from "./cluster-trial.ts";
 
 const typesSql = String.raw`CREATE TYPE mood AS ENUM ('ok'); CREATE TABLE types (id int, b bool, l int8, f float4, d float8, n numeric(20, 3), "a ""b?" text,
   c char(3), y bytea, day date, at timestamptz, ntz timestamp, i interval, j jsonb, ip inet, m mood, texts text[], days date[]);
@@ -94,7 +94,7 @@ function withStep(table: PostgresTable, after: (saveAgain: () => Promise<void>) 
   return { ...table, spark: { write: (job, writer) => table.spark?.write?.(job, wrap(writer)) ?? assert.fail() } };
 }
 
-export async function checkPostgresWrites(trial: ClusterTrial): Promise<void> {
+export async function checkPostgresWrites(trial: SparkTrial): Promise<void> {
   const {
     check,
     spark,

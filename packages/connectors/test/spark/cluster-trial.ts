@@ -6,12 +6,15 @@ import { postgresTable, type PostgresOptions, type PostgresTable } from "../../s
 import type { TestPostgres } from "../postgres/start-postgres.ts";
 import type { SparkHosts } from "./start-hosts.ts";
 
-export interface ClusterTrial {
+export interface SparkTrial {
   readonly check: (name: string, run: () => Promise<unknown>) => Promise<void>;
   readonly tutti: Context;
   readonly spark: Spark;
-  readonly hosts: SparkHosts;
   readonly postgres: TestPostgres;
+}
+
+export interface ClusterTrial extends SparkTrial {
+  readonly hosts: SparkHosts;
 }
 
 /** Returns a name for a table or a directory. */
@@ -19,13 +22,13 @@ export function newName(): string {
   return `t${randomUUID().slice(0, 8)}`;
 }
 
-export function tableOf({ postgres: { url, password } }: ClusterTrial, options: PostgresOptions): PostgresTable {
+export function tableOf({ postgres: { url, password } }: SparkTrial, options: PostgresOptions): PostgresTable {
   return postgresTable({ url, password, ...options });
 }
 
 /** Runs a program in this process and on Spark, and compares the results. */
 export function checkSame(
-  { check, tutti, spark }: ClusterTrial,
+  { check, tutti, spark }: SparkTrial,
   title: string,
   run: (context: Context, name: string) => Promise<unknown>,
 ): Promise<void> {

@@ -4,9 +4,10 @@ import { globSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, w
 import { tmpdir } from "node:os";
 import path from "node:path";
 import assert from "node:assert/strict";
-import { eventually, fetchFromMaven, freePorts, quickJavaOptions } from "@tutti/testkit";
+import { eventually, freePorts, quickJavaOptions } from "@tutti/testkit";
 import type { S3 } from "../../../dataset/test/files/s3/start-s3.ts";
 import { openedForSpark, sparkClassPath } from "../../../dataset/test/spark/start-spark.ts";
+import { lakeClassPath, lakeSettings, type Settings } from "./lake-settings.ts";
 
 /** A master, two workers and a driver. Each has a root file system of its own, without this project. */
 export interface SparkHosts {
@@ -18,22 +19,6 @@ export interface SparkHosts {
   /** Returns the logs of all hosts, with Spark's event log. */
   readonly logs: () => string;
   readonly stop: () => Promise<void>;
-}
-
-function lakeClassPath(): string {
-  const without = ["io.netty:*", "org.slf4j:*"];
-  return fetchFromMaven("spark-lake", [
-    { group: "org.apache.hadoop", name: "hadoop-aws", version: "3.4.1", without: ["*:*"] },
-    // These replace a bundle of 550 MB.
-    ...["s3", "s3-transfer-manager"].map((name) => ({
-      group: "software.amazon.awssdk",
-      name,
-      version: "2.29.52",
-      without,
-    })),
-    { group: "io.delta", name: "delta-spark_2.13", version: "4.0.0", without: ["org.scala-lang:*", "org.antlr:*"] },
-    { group: "org.postgresql", name: "postgresql", version: "42.7.4", without: ["*:*"] },
-  ]).classPath;
 }
 
 const javaOptions = [...quickJavaOptions, "-Djava.net.preferIPv4Stack=true"];
@@ -144,13 +129,11 @@ export async function startHosts(s3: S3): Promise<SparkHosts> {
   };
 }
 
-type Settings = Readonly<Record<string, string | number | boolean | undefined>>;
-
 function flagsOf(settings: Settings): readonly string[] {
   return Object.entries(settings).map(([name, value]) => `-Dspark.${name}=${value}`);
 }
 
-function driverSettings({ address, environment }: S3): Settings {
+function driverSettings(s3: S3): Settings {
   return {
     "app.name": "tutti",
     "ui.enabled": false,
@@ -166,15 +149,6 @@ function driverSettings({ address, environment }: S3): Settings {
     "shuffle.readHostLocalDisk": false,
     "sql.shuffle.partitions": 2,
     "sql.warehouse.dir": "s3a://lake/warehouse",
-    "sql.extensions": "io.delta.sql.DeltaSparkSessionExtension",
-    "sql.catalog.spark_catalog": "org.apache.spark.sql.delta.catalog.DeltaCatalog",
-    "sql.sources.parallelPartitionDiscovery.parallelism": 2,
-    "databricks.delta.snapshotPartitions": 1,
-    "hadoop.fs.s3a.endpoint": address,
-    "hadoop.fs.s3a.endpoint.region": "us-east-1",
-    "hadoop.fs.s3a.path.style.access": true,
-    "hadoop.fs.s3a.access.key": environment["AWS_ACCESS_KEY_ID"],
-    "hadoop.fs.s3a.secret.key": environment["AWS_SECRET_ACCESS_KEY"],
-    "hadoop.fs.s3a.aws.credentials.provider": "org.apache.hadoop.fs.s3a.SimpleAWSCredentialsProvider",
+    ...lakeSettings(s3),
   };
 }

@@ -36,15 +36,16 @@ test.each(scaledSeeds(4))("bfs finds the shortest of all walks, seed %i", async 
   );
 });
 
-test("a path has the values of its vertices and edges", async () => {
+test("a path has the values of its vertices and edges, also on threads", async () => {
+  await using threaded = createContext({ threads: 2 });
   const [ada, bob] = [
     { id: 1n, value: { age: 36 } },
     { id: 2n, value: { age: 20 } },
   ];
   const edge = { source: 1n, target: 2n, value: "follows" };
   const graph = createGraph({
-    vertices: tutti.createDataFrame([ada, bob]),
-    edges: tutti.createDataFrame([edge]),
+    vertices: threaded.createDataFrame([ada, bob]),
+    edges: threaded.createDataFrame([edge]),
   });
   const ageMax = 30;
   expect(await graph.bfs({ from: [1n], to: (_, { age }) => age < ageMax })).toEqual([

@@ -15,16 +15,17 @@ async function save(name: string, content: string | Uint8Array): Promise<string>
   return `${web.address}/${name}`;
 }
 
+const wide = tutti.rangeFrame(400_000).select(
+  ...["a", "b", "c", "d", "e"].map((name, index) =>
+    col("id")
+      .times(7919 + index)
+      .mod(999_983)
+      .as(name),
+  ),
+);
+await wide.write.parquet(path.join(directory, "wide.parquet"), { singleFile: true });
+
 test("one column of a Parquet file is read without transferring the others", async () => {
-  const wide = tutti.rangeFrame(400_000).select(
-    ...["a", "b", "c", "d", "e"].map((name, index) =>
-      col("id")
-        .times(7919 + index)
-        .mod(999_983)
-        .as(name),
-    ),
-  );
-  await wide.write.parquet(path.join(directory, "wide.parquet"), { singleFile: true });
   const { size } = await stat(path.join(directory, "wide.parquet"));
   const read = tutti.read.parquet(`${web.address}/wide.parquet`);
   const before = web.sentBytes();
