@@ -1,4 +1,4 @@
-import { timingSafeEqual } from "node:crypto";
+import { createSecretKey, type KeyObject, timingSafeEqual } from "node:crypto";
 import { crc32 } from "node:zlib";
 import { LinkError } from "./link-error.ts";
 import { openGmac, type Tagger } from "./gmac.ts";
@@ -33,7 +33,7 @@ export interface RecordCheck {
  */
 const longRecordBytes = 32 * 1024;
 
-const knownKey = Buffer.alloc(32);
+let knownKey: KeyObject | undefined;
 const knownNonce = Buffer.alloc(12);
 const checksumBytes = 4;
 
@@ -62,7 +62,7 @@ export function createChecksumSeal(): RecordSeal {
 
 function openChecksum(length: number): Tagger {
   if (length >= longRecordBytes) {
-    const { take, end } = openGmac(knownKey, knownNonce);
+    const { take, end } = openGmac((knownKey ??= createSecretKey(Buffer.alloc(32))), knownNonce);
     return { take, end: () => end().subarray(0, checksumBytes) };
   }
   let checksum = 0;
@@ -77,7 +77,8 @@ function openChecksum(length: number): Tagger {
   };
 }
 
-export function createKeyedSeal(key: Uint8Array): RecordSeal {
+export function createKeyedSeal(keyBytes: Uint8Array): RecordSeal {
+  const key = createSecretKey(keyBytes);
   const nonce = Buffer.alloc(12);
   let count = 0n;
   const next = (): Tagger => {

@@ -4,6 +4,9 @@
  */
 export type Zxid = bigint;
 
+/** Splits a position without arithmetic on bigints, which allocates. */
+const halves = new DataView(new ArrayBuffer(8));
+
 export function earlierOf(left: Zxid, right: Zxid): Zxid {
   return left < right ? left : right;
 }
@@ -35,7 +38,8 @@ export function zxidOf(epoch: number, counter: number): Zxid {
  * ```
  */
 export function epochOf(zxid: Zxid): number {
-  return Number(zxid >> 32n);
+  halves.setBigUint64(0, zxid);
+  return halves.getUint32(0);
 }
 
 /**
@@ -48,7 +52,8 @@ export function epochOf(zxid: Zxid): number {
  * ```
  */
 export function counterOf(zxid: Zxid): number {
-  return Number(zxid & 0xffff_ffffn);
+  halves.setBigUint64(0, zxid);
+  return halves.getUint32(4);
 }
 
 /** True if `next` may follow `previous` in a log: the next counter, or the first one of a later epoch. */

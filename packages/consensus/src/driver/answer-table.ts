@@ -1,4 +1,5 @@
 import { ChurningMap, copyBytes } from "@tutti/stdx";
+import { SequenceMap } from "../core/sequence-map.ts";
 import type { Zxid } from "../core/zxid.ts";
 import { unnamedClient } from "../core/entry.ts";
 import type { History } from "../history/history.ts";
@@ -21,7 +22,10 @@ export interface Answer {
 
 interface Client {
   newestSequence: number;
-  readonly answers: ChurningMap<number, Answer>;
+  readonly answers: SequenceMap<Answer>;
+  /** From `droppedCount` on: the keys of `answers`, in the order of their first record. */
+  sequences: number[];
+  droppedCount: number;
 }
 
 const answerHeaderBytes = 8 + 8 + 8 + 1 + 4;
@@ -51,6 +55,8 @@ export class AnswerTable {
   remembersEvicted = false;
   readonly #evicted: EvictedClients;
   readonly #clients: ChurningMap<bigint, Client> = new ChurningMap<bigint, Client>();
+  /** The last entry of `#clients`. */
+  #latest: { readonly id: bigint; readonly known: Client } | undefined;
   readonly #perClientMax: number;
   readonly #clientsMax: number;
 
@@ -63,13 +69,14 @@ export class AnswerTable {
   /** Returns a random id as it is, or moves it above the expired ids. */
   unexpired(client: bigint): bigint {
     const { floor } = this.#evicted;
+    if (client > floor) return client;
     const room = 2n ** 64n - 1n - floor;
-    return client > floor || room === 0n ? client : floor + 1n + (client % room);
+    return room === 0n ? client : floor + 1n + (client % room);
   }
 
   /** Returns the answer to a request. "expired": the request is so old that its answer may have been dropped. */
   lookup(client: bigint, sequence: number): Answer | "expired" | undefined {
-    const known = this.#clients.get(client);
+    const known = this.#latest?.id === client ? this.#latest.known : this.#clients.get(client);
     const answer = known?.answers.get(sequence);
     if (answer !== undefined) return answer;
     if (sequence <= (this.#evicted.sequenceOf(client) ?? 0)) return "expired";
@@ -84,18 +91,19 @@ export class AnswerTable {
   }
 
   record(client: bigint, sequence: number, answer: Answer): void {
-    // The client may have been dropped while this request was in flight.
-    const wasDropped = this.#isDropped(client);
-    const known = this.#clients.get(client) ?? { newestSequence: 0, answers: new ChurningMap<number, Answer>() };
-    // The least recently active client is dropped first.
-    this.#clients.delete(client);
-    this.#clients.set(client, known);
-    if (wasDropped) this.#evicted.add(client, sequence - 1, this.#clients);
-    known.answers.set(sequence, answer);
+    const known = this.#latest?.id === client ? this.#latest.known : this.#activate(client, sequence);
+    const { answers } = known;
+    if (answers.get(sequence) === undefined) known.sequences.push(sequence);
+    answers.set(sequence, answer);
     known.newestSequence = Math.max(known.newestSequence, sequence);
-    for (const old of known.answers.keys()) {
+    for (let old = known.sequences[known.droppedCount]; old !== undefined; old = known.sequences[known.droppedCount]) {
       if (old > known.newestSequence - this.#perClientMax) break;
-      known.answers.delete(old);
+      answers.delete(old);
+      known.droppedCount += 1;
+    }
+    if (known.droppedCount > answers.size) {
+      known.sequences = known.sequences.slice(known.droppedCount);
+      known.droppedCount = 0;
     }
     if (this.#clients.size <= this.#clientsMax) return;
     for (const [oldest, { newestSequence }] of this.#clients) {
@@ -105,23 +113,39 @@ export class AnswerTable {
     }
   }
 
+  /** Moves a client to the end, because the least recently active client is dropped first. */
+  #activate(client: bigint, sequence: number): Client {
+    // The client may have been dropped while this request was in flight.
+    const wasDropped = this.#isDropped(client);
+    const known = this.#clients.get(client) ?? {
+      newestSequence: 0,
+      answers: new SequenceMap<Answer>(),
+      sequences: [],
+      droppedCount: 0,
+    };
+    this.#clients.delete(client);
+    this.#clients.set(client, known);
+    if (wasDropped) this.#evicted.add(client, sequence - 1, this.#clients);
+    this.#latest = { id: client, known };
+    return known;
+  }
+
   /** Returns the first chunk of a snapshot: this table, and the history if the log has one. */
   encode(history?: History): Uint8Array {
-    const extras = new Map<number, Answer>();
+    const rows: (readonly [client: bigint, sequence: number, known: Answer])[] = [];
     if (history !== undefined) {
-      extras.set(extraRows.history, { position: 0n, rejected: false, answer: encodeJson(history) });
-      extras.set(extraRows.evicted, { position: 0n, rejected: false, answer: this.#evicted.encode() });
+      const extra = (answer: Uint8Array): Answer => ({ position: 0n, rejected: false, answer });
+      rows.push([unnamedClient, extraRows.history, extra(encodeJson(history))]);
+      rows.push([unnamedClient, extraRows.evicted, extra(this.#evicted.encode())]);
     }
-    const clients = [[unnamedClient, { answers: extras }] as const, ...this.#clients];
-    let length = 0;
-    for (const [, { answers }] of clients) {
-      for (const known of answers.values()) length += answerHeaderBytes + bytesOf(known).length;
+    for (const [client, { answers, sequences, droppedCount }] of this.#clients) {
+      for (const sequence of sequences.slice(droppedCount)) rows.push([client, sequence, answers.get(sequence) as Answer]);
     }
+    const length = rows.reduce((sum, row) => sum + answerHeaderBytes + bytesOf(row[2]).length, 0);
     const bytes = new Uint8Array(length);
     const view = new DataView(bytes.buffer);
     let offset = 0;
-    for (const [client, { answers }] of clients) {
-      for (const [sequence, known] of answers) {
+    for (const [client, sequence, known] of rows) {
         const answer = bytesOf(known);
         view.setBigUint64(offset, BigInt.asUintN(64, client), true);
         view.setBigUint64(offset + 8, BigInt(sequence), true);
@@ -130,7 +154,6 @@ export class AnswerTable {
         view.setUint32(offset + 25, answer.length, true);
         bytes.set(answer, offset + answerHeaderBytes);
         offset += answerHeaderBytes + answer.length;
-      }
     }
     return bytes;
   }
@@ -140,6 +163,7 @@ export class AnswerTable {
     const extras = new Map<number, Uint8Array>();
     this.#evicted.decode(nothing);
     this.#clients.clear();
+    this.#latest = undefined;
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
     let offset = 0;
     while (offset < bytes.length) {

@@ -1,13 +1,17 @@
-import { ChurningMap, copyBytes, showValue } from "@tutti/stdx";
+import { copyBytes, showValue } from "@tutti/stdx";
 import { ConsensusError } from "../consensus-error.ts";
 import type { Members } from "../core/configuration.ts";
 import type { Effects, Outcome } from "../core/effects.ts";
-import { type Entry, type ProposalRequest, requestKey, unnamedClient } from "../core/entry.ts";
+import { type Entry, requestKey, unnamedClient } from "../core/entry.ts";
 import type { Input } from "../core/replica-core.ts";
+import { type RequestId, RequestMap } from "../core/request-map.ts";
+import { SequenceMap } from "../core/sequence-map.ts";
 import { openReadsMax } from "../core/zab/open-reads.ts";
 import type { Zxid } from "../core/zxid.ts";
+import { pooledCopy } from "../wire/pooled-copy.ts";
 import type { Answer } from "./answer-table.ts";
 import { checkCallOptions, checkRequest } from "./call-options.ts";
+import type { AsyncMachine } from "./machine.ts";
 import type { MachineRunner } from "./machine-runner.ts";
 import type { CallOptions, ProposeOptions, ProposeResult } from "./replica.ts";
 import type { DriverSettings } from "./replica-driver.ts";
@@ -16,10 +20,12 @@ import { type CallContext, waitForAnswer, type Waiting, type WaitingOptions } fr
 
 interface CallParts {
   readonly runner: MachineRunner;
+  readonly machine: AsyncMachine;
   readonly settings: DriverSettings;
   readonly context: CallContext;
   readonly counts: { proposed: number; lost: number };
   readonly step: (input: Input<never>) => void;
+  readonly stepSoon: (input: Input<never>) => void;
   readonly forget: (proposal: number) => void;
 }
 
@@ -29,11 +35,13 @@ interface OpenCall {
 }
 
 interface OpenProposal extends Waiting<ProposeResult>, OpenCall {
-  readonly request: ProposalRequest;
+  readonly request: RequestId;
   /** Set when the request is applied here. The table may drop its copy before the caller gets the answer. */
   answer: Answer | "expired" | undefined;
   /** Set if the leader already knew the request. This replica's table has the answer once this position is applied. */
   answeredAt: Zxid | undefined;
+  /** True if the core has ended the proposal. */
+  hasOutcome: boolean;
 }
 
 interface OpenRead extends Waiting<void>, OpenCall {
@@ -44,9 +52,9 @@ interface OpenRead extends Waiting<void>, OpenCall {
 export class OpenCalls {
   readonly #parts: CallParts;
   readonly #client: bigint;
-  readonly #proposals: ChurningMap<number, OpenProposal> = new ChurningMap<number, OpenProposal>();
-  readonly #byKey: ChurningMap<string, OpenProposal> = new ChurningMap<string, OpenProposal>();
-  readonly #reads: ChurningMap<number, OpenRead> = new ChurningMap<number, OpenRead>();
+  readonly #proposals: SequenceMap<OpenProposal> = new SequenceMap<OpenProposal>();
+  readonly #byRequest: RequestMap<OpenProposal> = new RequestMap<OpenProposal>();
+  readonly #reads: SequenceMap<OpenRead> = new SequenceMap<OpenRead>();
   /** Proposals and reads of the maps above that only wait until a position is applied. */
   readonly #answered: Set<OpenProposal> = new Set<OpenProposal>();
   readonly #positioned: Set<OpenRead> = new Set<OpenRead>();
@@ -59,7 +67,7 @@ export class OpenCalls {
   }
 
   applied(entry: Entry, answer: Answer | "expired" | undefined): void {
-    const open = answer === undefined || this.#byKey.size === 0 ? undefined : this.#byKey.get(requestKey(entry));
+    const open = answer === undefined ? undefined : this.#byRequest.get(entry);
     if (open !== undefined) open.answer = answer;
   }
 
@@ -75,7 +83,16 @@ export class OpenCalls {
     this.#answerDue();
   }
 
-  async propose(request: Uint8Array, options: ProposeOptions, members: Members | undefined): Promise<ProposeResult> {
+  /** Not `async`, because a second promise would delay each result by three turns of the microtask queue. */
+  propose(request: Uint8Array, options: ProposeOptions, members: Members | undefined): Promise<ProposeResult> {
+    try {
+      return this.#propose(request, options, members);
+    } catch (thrown) {
+      return Promise.reject(thrown);
+    }
+  }
+
+  #propose(request: Uint8Array, options: ProposeOptions, members: Members | undefined): Promise<ProposeResult> {
     if (members === undefined) checkRequest(request, this.#parts.settings.requestBytesMax);
     const given = options.request ?? {
       client: this.#parts.runner.table.unexpired(this.#client),
@@ -92,34 +109,29 @@ export class OpenCalls {
       );
     }
     const known = this.#parts.runner.table.lookup(name.client, name.sequence);
-    if (known !== undefined && this.#parts.context.stoppedBy() === undefined) return resultOf(known);
+    if (known !== undefined && this.#parts.context.stoppedBy() === undefined) return Promise.resolve(resultOf(known));
     const proposal = (this.#calls += 1);
-    const change = members === undefined ? {} : { members };
-    const made: ProposalRequest = { ...name, payload: copyBytes(request), ...change };
+    const { client, sequence } = name;
+    const payload = this.#parts.machine.prepare === undefined ? pooledCopy(request) : copyBytes(request);
     const end = (): void => {
-      // A refused duplicate has no entries. The one under its key belongs to the first call.
-      if (this.#proposals.get(proposal) !== undefined) this.#byKey.delete(requestKey(made));
+      // A refused duplicate has no entries. The one under its name belongs to the first call.
+      const open = this.#proposals.get(proposal);
+      if (open === undefined) return;
       this.#proposals.delete(proposal);
-      this.#parts.forget(proposal);
+      this.#byRequest.delete(name);
+      if (!open.hasOutcome) this.#parts.forget(proposal);
     };
-    return this.wait<ProposeResult>({ ...options, maybeApplied: true }, end, (waiting) => {
-      if (this.#byKey.has(requestKey(made))) {
-        waiting.reject(
-          new ConsensusError("overloaded", `request ${requestKey(made)} is already in flight on this replica`),
-        );
-        return;
-      }
-      const open: OpenProposal = {
-        ...waiting,
-        graceMs: graceOf(options),
-        request: made,
-        answer: undefined,
-        answeredAt: undefined,
-      };
+    const { signal, timeoutMs } = options;
+    return this.wait<ProposeResult>({ signal, timeoutMs, maybeApplied: true }, end, ({ resolve, reject }) => {
+      if (this.#byRequest.get(name) !== undefined)
+        return reject(new ConsensusError("overloaded", `request ${requestKey(name)} is already in flight on this replica`));
+      const graceMs = graceOf(options);
+      const open: OpenProposal = { resolve, reject, graceMs, request: name, answer: undefined, answeredAt: undefined, hasOutcome: false };
       this.#proposals.set(proposal, open);
-      this.#byKey.set(requestKey(made), open);
+      this.#byRequest.set(name, open);
       this.#parts.counts.proposed += 1;
-      this.#parts.step({ kind: "propose", proposal, ...made });
+      const input = { kind: "propose", proposal, client, sequence, payload } as const;
+      this.#parts.stepSoon(members === undefined ? input : { ...input, members });
     });
   }
 
@@ -133,8 +145,8 @@ export class OpenCalls {
     await this.wait<void>(
       limits,
       () => this.#reads.delete(read),
-      (waiting) => {
-        this.#reads.set(read, { ...waiting, graceMs: graceOf(options), position: undefined });
+      ({ resolve, reject }) => {
+        this.#reads.set(read, { resolve, reject, graceMs: graceOf(options), position: undefined });
         this.#parts.step({ kind: "read", read });
       },
     );
@@ -165,6 +177,7 @@ export class OpenCalls {
   #settle(outcome: Outcome): void {
     const open = this.#proposals.get(outcome.proposal);
     if (open === undefined) return;
+    open.hasOutcome = true;
     if (outcome.kind === "answered") {
       open.answeredAt = outcome.position;
       this.#answered.add(open);

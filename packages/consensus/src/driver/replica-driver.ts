@@ -6,6 +6,7 @@ import type { NodeId } from "../core/entry.ts";
 import type { ReplicaMessage } from "../core/messages.ts";
 import type { LoggedConfiguration, Members } from "../core/configuration.ts";
 import type { Input, ReplicaCore } from "../core/replica-core.ts";
+import { SequenceMap } from "../core/sequence-map.ts";
 import type { Zxid } from "../core/zxid.ts";
 import { explainStatus } from "../core/zab/zab-status.ts";
 import { ConsensusError } from "../consensus-error.ts";
@@ -82,7 +83,6 @@ export class ReplicaDriver implements Replica {
   readonly #context: CallContext;
   readonly #stopTicks: () => void;
   readonly #calls: OpenCalls;
-  readonly #closing: AbortController = new AbortController();
   readonly #counts = { proposed: 0, applied: 0, lost: 0, snapshots: 0 };
   readonly #logger: Logger | undefined;
   #resolveStopped: (error: ConsensusError | undefined) => void = () => undefined;
@@ -147,13 +147,15 @@ export class ReplicaDriver implements Replica {
     this.#clock = clock;
     this.#context = {
       clock,
-      closing: this.#closing.signal,
+      interrupts: new SequenceMap(),
+      callCount: 0,
       stoppedBy: () => this.#error,
       explain: () => this.#explain(),
     };
     this.#calls = new OpenCalls({
-      ...{ runner, settings, context: this.#context, counts: this.#counts },
+      ...{ runner, settings, machine, context: this.#context, counts: this.#counts },
       step: (input) => this.#step(input),
+      stepSoon: (input) => this.#stepSoon(input),
       forget: (proposal) => this.#core.step({ kind: "forget", proposal }),
     });
     const hooks = createLeaderHooks(machine, { table: runner.table, clock, records });
@@ -278,10 +280,9 @@ export class ReplicaDriver implements Replica {
     return explainStatus(this.#core.status());
   }
 
-  propose(request: Uint8Array, options: ProposeOptions = {}): Promise<ProposeResult> {
-    options ??= {};
+  propose(request: Uint8Array, options?: ProposeOptions): Promise<ProposeResult> {
     checkProposeOptions("replica.propose", options);
-    return this.#calls.propose(request, options, undefined);
+    return this.#calls.propose(request, options ?? {}, undefined);
   }
 
   submit(request: Uint8Array): boolean {
@@ -484,7 +485,7 @@ export class ReplicaDriver implements Replica {
     this.#stopTicks();
     this.#keeper.endProbation();
     this.#held = [];
-    this.#closing.abort(error);
+    for (const interrupt of this.#context.interrupts.values()) interrupt();
     void this.#writer.stop();
     void this.#runner.stop();
     this.#resolveStopped(error.code === "closed" ? undefined : error);

@@ -1,7 +1,7 @@
-import { linkSignals } from "@tutti/stdx";
+import { offAbort, onAbort } from "@tutti/stdx";
 import { ConsensusError } from "../consensus-error.ts";
+import type { SequenceMap } from "../core/sequence-map.ts";
 import type { Clock } from "../ports/clock.ts";
-import type { CallOptions } from "./replica.ts";
 
 /** Functions that end a waiting call. */
 export interface Waiting<Value> {
@@ -9,7 +9,9 @@ export interface Waiting<Value> {
   readonly reject: (error: ConsensusError) => void;
 }
 
-export interface WaitingOptions extends CallOptions {
+export interface WaitingOptions {
+  readonly signal?: AbortSignal | undefined;
+  readonly timeoutMs?: number | undefined;
   /** Value of `maybeApplied` in errors of a call that ends without an answer. */
   readonly maybeApplied: boolean;
 }
@@ -17,8 +19,10 @@ export interface WaitingOptions extends CallOptions {
 /** The parts of a replica that a call depends on. */
 export interface CallContext {
   readonly clock: Pick<Clock, "after">;
-  /** Aborted when the replica stops. */
-  readonly closing: AbortSignal;
+  /** A function for each waiting call. The replica calls them when it stops. */
+  readonly interrupts: SequenceMap<() => void>;
+  /** Number of calls so far. */
+  callCount: number;
   /** Returns the reason why the replica stopped; undefined while it runs. */
   readonly stoppedBy: () => ConsensusError | undefined;
   /** Returns the reason why calls wait; undefined if it is unknown. */
@@ -33,38 +37,40 @@ export interface Call<Value> {
 
 /** Runs one call until it is answered or canceled, times out, or the replica stops. */
 export async function waitForAnswer<Value>(
-  { clock, closing, stoppedBy, explain }: CallContext,
+  context: CallContext,
   { signal, timeoutMs, maybeApplied }: WaitingOptions,
   { begin, end }: Call<Value>,
 ): Promise<Value> {
+  const { clock, interrupts, stoppedBy, explain } = context;
   const stopped = stoppedBy();
   if (stopped !== undefined) throw stopped;
   if (signal?.aborted === true) throw new ConsensusError("canceled", "the call was canceled before it started");
-  const linked = linkSignals([signal, closing]);
+  const waiting = Promise.withResolvers<Value>();
+  const interrupt = (): void => {
+    const error = stoppedBy();
+    waiting.reject(
+      error === undefined
+        ? new ConsensusError("canceled", "the call was canceled", { maybeApplied, cause: signal?.reason })
+        : new ConsensusError(error.code, "the replica stopped", { maybeApplied, cause: error }),
+    );
+  };
+  const number = (context.callCount += 1);
   let cancelTimeout: (() => void) | undefined;
   try {
-    return await new Promise<Value>((resolve, reject) => {
-      linked.signal.addEventListener("abort", () => {
-        const error = stoppedBy();
-        if (error === undefined) {
-          reject(
-            new ConsensusError("canceled", "the call was canceled", { maybeApplied, cause: linked.signal.reason }),
-          );
-        } else {
-          reject(new ConsensusError(error.code, "the replica stopped", { maybeApplied, cause: error }));
-        }
+    interrupts.set(number, interrupt);
+    onAbort(signal, interrupt);
+    if (timeoutMs !== undefined) {
+      cancelTimeout = clock.after(timeoutMs, () => {
+        const reason = explain();
+        const message = `the call timed out after ${timeoutMs} ms${reason === undefined ? "" : `: ${reason}`}`;
+        waiting.reject(new ConsensusError("timeout", message, { maybeApplied }));
       });
-      if (timeoutMs !== undefined) {
-        cancelTimeout = clock.after(timeoutMs, () => {
-          const reason = explain();
-          const message = `the call timed out after ${timeoutMs} ms${reason === undefined ? "" : `: ${reason}`}`;
-          reject(new ConsensusError("timeout", message, { maybeApplied }));
-        });
-      }
-      begin({ resolve, reject });
-    });
+    }
+    begin(waiting);
+    return await waiting.promise;
   } finally {
-    linked[Symbol.dispose]();
+    interrupts.delete(number);
+    offAbort(signal, interrupt);
     cancelTimeout?.();
     end();
   }

@@ -1,9 +1,11 @@
 import { ConsensusError } from "../consensus-error.ts";
+import { pooledCopy } from "./pooled-copy.ts";
 
 const slabBytes = 64 * 1024;
 
 /** A buffer that several messages share, so that a small message needs no buffer of its own. */
 interface Slab {
+  readonly buffer: ArrayBuffer;
   readonly bytes: Uint8Array;
   readonly view: DataView;
   offset: number;
@@ -11,7 +13,7 @@ interface Slab {
 
 function createSlab(length: number): Slab {
   const bytes = new Uint8Array(length);
-  return { bytes, view: new DataView(bytes.buffer), offset: 0 };
+  return { buffer: bytes.buffer, bytes, view: new DataView(bytes.buffer), offset: 0 };
 }
 
 let shared: Slab = createSlab(slabBytes);
@@ -70,7 +72,7 @@ export class ByteWriter {
 
   finish(): Uint8Array {
     this.#slab.offset = this.#offset;
-    return this.#bytes.subarray(this.#start, this.#offset);
+    return new Uint8Array(this.#slab.buffer, this.#start, this.#offset - this.#start);
   }
 }
 
@@ -113,6 +115,12 @@ export class ByteReader {
     const bytes = this.#bytes.slice(this.#offset);
     this.#offset = this.#bytes.length;
     return bytes;
+  }
+
+  /** Like `rest`, for the payload of an entry. */
+  pooledRest(): Uint8Array {
+    const start = this.#take(this.left);
+    return pooledCopy(new Uint8Array(this.#bytes.buffer, this.#bytes.byteOffset + start, this.#offset - start));
   }
 
   end(): void {

@@ -217,6 +217,6 @@ function readEntry(reader: ByteReader): Entry {
   const kind = entryKinds[mark % withMembers];
   if (kind === undefined || mark >= 2 * withMembers) throw malformed(`unknown entry kind ${mark}`);
   const [client, sequence] = [reader.long(), reader.count()];
-  const change = mark < withMembers ? {} : { configuration: readConfiguration(reader) };
-  return { zxid, kind, client, sequence, ...change, payload: reader.rest() };
+  if (mark < withMembers) return { zxid, kind, client, sequence, payload: reader.pooledRest() };
+  return { zxid, kind, client, sequence, configuration: readConfiguration(reader), payload: reader.rest() };
 }

@@ -383,6 +383,6 @@ function readEntry(reader: ByteReader): Entry {
   const kind = entryKinds[mark % withConfiguration];
   if (kind === undefined || mark >= 2 * withConfiguration) throw malformed(`unknown entry kind ${mark}`);
   const [client, sequence] = [reader.long(), reader.count()];
-  const change = mark < withConfiguration ? {} : { configuration: readConfiguration(reader) };
-  return { zxid, kind, client, sequence, ...change, payload: reader.rest() };
+  if (mark < withConfiguration) return { zxid, kind, client, sequence, payload: reader.pooledRest() };
+  return { zxid, kind, client, sequence, configuration: readConfiguration(reader), payload: reader.rest() };
 }

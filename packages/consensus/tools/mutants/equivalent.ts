@@ -297,9 +297,9 @@ export const equivalents: readonly Equivalent[] = [
     reason: "a driver reports each link once",
   },
   {
-    file: "zab/open-proposals.ts",
-    line: "if (this.#open.size === 0) return;",
-    original: "this.#open.size === 0",
+    file: "request-map.ts",
+    line: "return this.#clients.size === 0 ? undefined : this.#clients.get(client);",
+    original: "this.#clients.size === 0",
     replacement: "false",
     reason: searched,
   },
@@ -309,13 +309,6 @@ export const equivalents: readonly Equivalent[] = [
     original: "handedOver.length === 0",
     replacement: "false",
     reason: searched,
-  },
-  {
-    file: "zab/open-proposals.ts",
-    line: "this.#waiting.delete(key);",
-    original: "this.#waiting.delete(key);",
-    replacement: ";",
-    reason: "a closed request is skipped later: its name only stays longer",
   },
   {
     file: "zab/synchronization.ts",

@@ -5,6 +5,7 @@ import type { Entry, NodeId } from "../entry.ts";
 import { unnamedClient } from "../entry.ts";
 import { nextBallot } from "../paxos/ballot-number.ts";
 import { laterOf, type Zxid } from "../zxid.ts";
+import { UnappliedRequests } from "../unapplied-requests.ts";
 import { proposeEntry } from "./accept.ts";
 import { askFor } from "./catch-up.ts";
 import { sendRound } from "./rounds.ts";
@@ -47,7 +48,7 @@ export function createLeading(state: SlotState): Leading {
     barrier: 0n,
     changeSlot: 0n,
     queue: [],
-    unapplied: new ChurningMap(),
+    unapplied: new UnappliedRequests(),
     round: 0,
     ticksToRound: state.options.pingTicks,
     phaseTicks: 0,

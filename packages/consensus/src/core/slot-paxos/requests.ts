@@ -1,4 +1,4 @@
-import { requestKey, unnamedClient, type Entry, type NodeId } from "../entry.ts";
+import { unnamedClient, type Entry, type NodeId } from "../entry.ts";
 import type { Session } from "../messages.ts";
 import type { Zxid } from "../zxid.ts";
 import { proposeEntry } from "./accept.ts";
@@ -76,21 +76,14 @@ function proposeQueued(state: SlotState, leading: Leading): void {
 
 function propose(state: SlotState, leading: Leading, queued: QueuedRequest): void {
   const { client, sequence } = queued.request;
-  const key = client === unnamedClient ? undefined : requestKey(queued.request);
-  const known = key === undefined ? undefined : leading.unapplied.get(key);
-  if (known !== undefined) {
-    // Answer the duplicate once the request is applied. Its slot may become void if this leader fails, and the
-    // committed prefix may take long to reach it.
-    known.others = [...known.others.filter(({ origin }) => origin?.node !== queued.origin?.node), queued];
-    return;
-  }
+  if (leading.unapplied.holdDuplicate(queued)) return;
   const zxid = leading.last + 1n;
   const prepared = state.hooks.prepare(queued.request, zxid, membershipView(state, leading), leading.ballot);
   if (prepared.kind === "known") return answer(state, queued, state.applied);
   const { kind, payload } = prepared;
   const change = "configuration" in prepared ? { configuration: prepared.configuration } : {};
   const entry: Entry = { zxid, kind, client, sequence, payload, ...change };
-  if (key !== undefined) leading.unapplied.set(key, { slot: zxid, others: [] });
+  leading.unapplied.add(entry, zxid);
   proposeEntry(state, leading, entry);
 }
 
@@ -107,16 +100,9 @@ function answer(state: SlotState, { request: made, origin }: QueuedRequest, posi
   sendOver(state, { to, link }, { kind: "answered", session, client, sequence, position, refused: false });
 }
 
-/**
- * Removes applied requests and answers their duplicates. Slots are applied in the order of the map, so the loop ends at
- * the first one that is not.
- */
+/** Removes applied requests and answers their duplicates. */
 export function forgetApplied(state: SlotState, leading: Leading): void {
-  for (const [key, { slot, others }] of leading.unapplied) {
-    if (slot > state.applied) return;
-    leading.unapplied.delete(key);
-    for (const queued of others) answer(state, queued, slot);
-  }
+  leading.unapplied.forget(state.applied, (queued, slot) => answer(state, queued, slot));
 }
 
 export function onReadRequest(

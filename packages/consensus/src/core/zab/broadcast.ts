@@ -1,7 +1,7 @@
-import { ChurningMap } from "@tutti/stdx";
-import { requestKey, unnamedClient, type Entry, type NodeId } from "../entry.ts";
+import { unnamedClient, type Entry, type NodeId } from "../entry.ts";
 import type { LeaderMessage, LearnerMessage } from "../messages.ts";
 import { quorumPosition } from "../quorum.ts";
+import { UnappliedRequests } from "../unapplied-requests.ts";
 import { counterOf, epochOf, formatZxid, zxidOf, type Zxid } from "../zxid.ts";
 import { bringUpToDate, commitUpTo, considerEstablished, receiveEntry, sendUpToDate } from "./synchronization.ts";
 import { membershipView } from "./membership-view.ts";
@@ -28,7 +28,7 @@ import {
 type Of<Message, Kind> = Extract<Message, { readonly kind: Kind }>;
 
 export function createWorkload(): Workload {
-  return { queue: [], unapplied: new ChurningMap(), duplicates: new Map() };
+  return { queue: [], unapplied: new UnappliedRequests() };
 }
 
 /**
@@ -119,14 +119,7 @@ function outstandingCount(state: ZabState, leading: Leading): number {
 
 function propose(state: ZabState, leading: Leading, queued: QueuedRequest): void {
   const { client, sequence } = queued.request;
-  const key = client === unnamedClient ? undefined : requestKey(queued.request);
-  const { unapplied, duplicates } = state.workload;
-  if (key !== undefined && unapplied.has(key)) {
-    // Answer the duplicate once the request is applied. If this leader fails before, the position may stay unused.
-    const others = duplicates.get(key)?.filter(({ origin }) => origin?.node !== queued.origin?.node) ?? [];
-    duplicates.set(key, [...others, queued]);
-    return;
-  }
+  if (state.workload.unapplied.holdDuplicate(queued)) return;
   const zxid = nextPosition(state, leading);
   if (zxid === undefined) return;
   const prepared = state.hooks.prepare(queued.request, zxid, membershipView(state, leading));
@@ -134,10 +127,10 @@ function propose(state: ZabState, leading: Leading, queued: QueuedRequest): void
     answer(state, leading, queued, state.applied);
     return;
   }
-  if (key !== undefined) state.workload.unapplied.set(key, zxid);
+  state.workload.unapplied.add(queued.request, zxid);
   const { kind, payload } = prepared;
-  const change = "configuration" in prepared ? { configuration: prepared.configuration } : {};
-  log(state, leading, { zxid, kind, client, sequence, payload, ...change });
+  const entry: Entry = { zxid, kind, client, sequence, payload };
+  log(state, leading, "configuration" in prepared ? { ...entry, configuration: prepared.configuration } : entry);
 }
 
 /**
@@ -166,19 +159,11 @@ export function log(state: ZabState, leading: Leading, entry: Entry): void {
   }
 }
 
-/**
- * Removes applied requests and answers their duplicates. Entries are applied in the order of the map, so the loop ends
- * at the first one that is not.
- */
+/** Removes applied requests and answers their duplicates. */
 export function forgetApplied(state: ZabState): void {
-  const { unapplied, duplicates } = state.workload;
-  for (const [key, zxid] of unapplied) {
-    if (zxid > state.applied) return;
-    unapplied.delete(key);
-    if (state.role.kind === "leading")
-      for (const one of duplicates.get(key) ?? []) answer(state, state.role, one, zxid);
-    duplicates.delete(key);
-  }
+  const { role } = state;
+  if (role.kind === "leading")
+    state.workload.unapplied.forget(state.applied, (queued, zxid) => answer(state, role, queued, zxid));
 }
 
 /**

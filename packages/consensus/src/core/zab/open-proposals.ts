@@ -1,8 +1,9 @@
-import { ChurningMap } from "@tutti/stdx";
 import type { EffectsBuffer } from "../effects.ts";
 import { requestKey, unnamedClient, type Entry, type ProposalRequest } from "../entry.ts";
 import type { LogMirror } from "../log-mirror.ts";
 import type { ReplicaMessage } from "../messages.ts";
+import { type RequestId, RequestMap } from "../request-map.ts";
+import { SequenceMap } from "../sequence-map.ts";
 import type { Zxid } from "../zxid.ts";
 
 interface OpenProposal {
@@ -16,6 +17,7 @@ interface OpenProposal {
   isCovered: boolean;
   /** Bytes that count as in flight; 0 while the proposal waits here. */
   inFlightBytes: number;
+  isWaiting: boolean;
 }
 
 const none: readonly never[] = [];
@@ -29,9 +31,11 @@ const none: readonly never[] = [];
  * finds a leader.
  */
 export class OpenProposals {
-  readonly #open: ChurningMap<string, OpenProposal> = new ChurningMap<string, OpenProposal>();
-  readonly #keys: ChurningMap<number, string> = new ChurningMap<number, string>();
-  #waiting: Set<string> = new Set<string>();
+  /** By the number of the proposal, which grows. */
+  readonly #open: SequenceMap<OpenProposal> = new SequenceMap<OpenProposal>();
+  readonly #byRequest: RequestMap<OpenProposal> = new RequestMap<OpenProposal>();
+  /** Proposals to send, in order. Those whose `isWaiting` is false are skipped. */
+  #waiting: OpenProposal[] = [];
   /** Unnamed requests that wait for a leader. Their outcome is not tracked. */
   #unnamed: ProposalRequest[] = [];
   /** Bytes of named requests that were sent and have not ended. */
@@ -50,15 +54,14 @@ export class OpenProposals {
 
   /** Adds a proposal. Ends it as `overloaded` if too many are open. */
   add(proposal: number, request: ProposalRequest): void {
-    const key = requestKey(request);
-    if (this.#open.has(key) || this.#open.size >= this.#waitingMax) {
+    if (this.#byRequest.get(request) !== undefined || this.#open.size >= this.#waitingMax) {
       this.#out.outcome({ kind: "lost", proposal, reason: "overloaded" });
       return;
     }
-    const fresh = { sentEpoch: undefined, isResent: false, isCovered: false, inFlightBytes: 0 };
-    this.#open.set(key, { proposal, request, ...fresh });
-    this.#keys.set(proposal, key);
-    this.#waiting.add(key);
+    const open = { proposal, request, sentEpoch: undefined, isResent: false, isCovered: false, inFlightBytes: 0, isWaiting: false };
+    this.#open.set(proposal, open);
+    this.#byRequest.set(request, open);
+    this.#wait(open);
   }
 
   addUnnamed(payload: Uint8Array): void {
@@ -76,19 +79,20 @@ export class OpenProposals {
    */
   takeWaiting(epoch: number, bytesMax: number = Number.POSITIVE_INFINITY): readonly ProposalRequest[] {
     // Called at every step, and usually nothing waits.
-    if (this.#unnamed.length === 0 && this.#waiting.size === 0) return none;
+    if (this.#unnamed.length === 0 && this.#waiting.length === 0) return none;
     const taken = this.#unnamed;
     this.#unnamed = [];
-    for (const key of this.#waiting) {
-      if (this.#inFlightBytes >= bytesMax) return taken;
-      this.#waiting.delete(key);
-      const open = this.#open.get(key);
-      if (open === undefined) continue;
+    let count = 0;
+    for (const open of this.#waiting) {
+      if (this.#inFlightBytes >= bytesMax) break;
+      count += 1;
+      if (!open.isWaiting) continue;
+      open.isWaiting = false;
       open.sentEpoch = epoch;
       this.#setInFlight(open, open.request.payload.length);
       taken.push(open.request);
     }
-    if (taken.length > 0) this.#waiting = new Set();
+    if (count > 0) this.#waiting = count === this.#waiting.length ? [] : this.#waiting.slice(count);
     return taken;
   }
 
@@ -97,36 +101,37 @@ export class OpenProposals {
     open.inFlightBytes = bytes;
   }
 
-  #waitAgain(key: string, open: OpenProposal): void {
+  #wait(open: OpenProposal): void {
     this.#setInFlight(open, 0);
-    this.#waiting.add(key);
+    if (open.isWaiting) return;
+    // Without a leader, nothing else removes the proposals that have timed out.
+    if (this.#waiting.length > 2 * this.#open.size) this.#waiting = this.#waiting.filter((one) => one.isWaiting);
+    open.isWaiting = true;
+    this.#waiting.push(open);
   }
 
   forget(proposal: number): void {
-    const key = this.#keys.get(proposal);
-    if (key !== undefined) this.#close(key);
+    const open = this.#open.get(proposal);
+    if (open !== undefined) this.#close(open);
   }
 
   /** Handles an entry that is handed to the state machine. */
   committed(entry: Entry): void {
-    if (this.#open.size === 0) return;
-    const key = requestKey(entry);
-    const open = this.#open.get(key);
+    const open = this.#byRequest.get(entry);
     if (open === undefined) return;
-    this.#close(key);
+    this.#close(open);
     this.#out.outcome({ kind: "committed", proposal: open.proposal, zxid: entry.zxid });
   }
 
   /** Handles the leader's reply that it already knows the request, or refuses it. */
-  answered(request: { readonly client: bigint; readonly sequence: number }, position: Zxid, refused: boolean): void {
-    const key = requestKey(request);
-    const open = this.#open.get(key);
+  answered(request: RequestId, position: Zxid, refused: boolean): void {
+    const open = this.#byRequest.get(request);
     if (open === undefined) return;
     if (refused && open.isResent) {
-      this.#waitAgain(key, open);
+      this.#wait(open);
       return;
     }
-    this.#close(key);
+    this.#close(open);
     this.#out.outcome(
       refused
         ? { kind: "lost", proposal: open.proposal, reason: "overloaded" }
@@ -139,12 +144,12 @@ export class OpenProposals {
    * in the log after `delivered`, covered by an installed snapshot, or lost.
    */
   settle(log: LogMirror, delivered: Zxid, restored: boolean): void {
-    const handedOver = [...this.#open].filter(([, open]) => open.sentEpoch !== undefined);
+    const handedOver = this.#open.values().filter((open) => open.sentEpoch !== undefined);
     if (handedOver.length === 0) return;
     const logged = new Set(log.after(delivered).map((entry) => requestKey(entry)));
-    for (const [key, open] of handedOver) {
-      if (logged.has(key)) continue;
-      this.#close(key);
+    for (const open of handedOver) {
+      if (logged.has(requestKey(open.request))) continue;
+      this.#close(open);
       // If a snapshot was installed, only the table of answers can tell. It also answers "never applied".
       if (restored) this.#out.outcome({ kind: "answered", proposal: open.proposal, position: delivered });
       else this.#out.outcome({ kind: "lost", proposal: open.proposal, reason: "superseded" });
@@ -153,10 +158,10 @@ export class OpenProposals {
 
   /** Sends the proposals of `epoch` again, because they may not have arrived. The leader recognizes those that have. */
   resend(epoch: number): void {
-    for (const [key, open] of this.#open) {
+    for (const open of this.#open.values()) {
       if (open.sentEpoch !== epoch) continue;
       open.isResent = true;
-      this.#waitAgain(key, open);
+      this.#wait(open);
     }
   }
 
@@ -169,21 +174,18 @@ export class OpenProposals {
    * Ends all proposals that were sent before `epoch`. Everything that can be committed of them is already delivered.
    */
   settleBefore(epoch: number, delivered: Zxid): void {
-    for (const [key, open] of this.#open) {
+    for (const open of this.#open.values()) {
       if (open.sentEpoch === undefined || open.sentEpoch >= epoch) continue;
-      this.#close(key);
+      this.#close(open);
       if (open.isCovered) this.#out.outcome({ kind: "answered", proposal: open.proposal, position: delivered });
       else this.#out.outcome({ kind: "lost", proposal: open.proposal, reason: "superseded" });
     }
   }
 
-  #close(key: string): void {
-    const open = this.#open.get(key);
-    if (open !== undefined) {
-      this.#keys.delete(open.proposal);
-      this.#setInFlight(open, 0);
-    }
-    this.#open.delete(key);
-    this.#waiting.delete(key);
+  #close(open: OpenProposal): void {
+    this.#setInFlight(open, 0);
+    this.#open.delete(open.proposal);
+    this.#byRequest.delete(open.request);
+    open.isWaiting = false;
   }
 }

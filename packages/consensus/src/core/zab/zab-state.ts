@@ -6,8 +6,9 @@ import type { LogMirror } from "../log-mirror.ts";
 import type { ElectionMessage, LeaderMessage, LearnerMessage, ReplicaMessage, Session } from "../messages.ts";
 import type { QuorumSystem } from "../quorum.ts";
 import type { LeaderHooks } from "../replica-core.ts";
-import { assert, type ChurningMap } from "@tutti/stdx";
+import { assert } from "@tutti/stdx";
 import { earlierOf, laterOf, type Zxid } from "../zxid.ts";
+import type { UnappliedRequests } from "../unapplied-requests.ts";
 import type { OpenProposals } from "./open-proposals.ts";
 import type { OpenReads } from "./open-reads.ts";
 import type { ZabOptions } from "./zab-options.ts";
@@ -193,10 +194,7 @@ export interface RequestOrigin {
 /** Requests of an established leader. Discarded when it stops leading. */
 export interface Workload {
   readonly queue: QueuedRequest[];
-  /** Named requests in this leader's log that are not applied yet, by request key. */
-  readonly unapplied: ChurningMap<string, Zxid>;
-  /** Duplicates of these requests, one per member. */
-  readonly duplicates: Map<string, readonly QueuedRequest[]>;
+  readonly unapplied: UnappliedRequests<QueuedRequest>;
 }
 
 /**
