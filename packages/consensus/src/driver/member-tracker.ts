@@ -7,6 +7,9 @@ interface OpenChange {
   readonly resolve: () => void;
 }
 
+/** Time that a member keeps its links after a transaction has removed it. */
+const lingerMs = 1000;
+
 /** The members as the driver of one replica sees them, and the callers that wait for a change of members. */
 export class MemberTracker {
   /** True if this replica has had a vote. Only members get one. */
@@ -19,6 +22,8 @@ export class MemberTracker {
   #logged: LoggedConfiguration;
   /** Applied configurations whose event is not emitted yet. */
   #unreported: LoggedConfiguration[] = [];
+  /** The members before the last transaction that changed them, while they keep their links. */
+  #lingering: { readonly members: ReadonlySet<NodeId>; leftMs: number } | undefined;
   readonly #open: Set<OpenChange> = new Set<OpenChange>();
 
   constructor(id: NodeId, initial: LoggedConfiguration) {
@@ -38,7 +43,7 @@ export class MemberTracker {
    * removed member learns about it. Empty if this member was removed itself. One that waits to be added keeps its links.
    */
   peers({ mayReturn = false }: { readonly mayReturn?: boolean } = {}): readonly NodeId[] {
-    const all = new Set([...membersOf(this.#logged), ...membersOf(this.#applied)]);
+    const all = new Set([...membersOf(this.#logged), ...membersOf(this.#applied), ...(this.#lingering?.members ?? [])]);
     if ((mayReturn || !this.wasMember) && !all.has(this.#id))
       for (const listed of membersOf(this.#initial)) all.add(listed);
     return all.delete(this.#id) ? [...all] : [];
@@ -68,6 +73,23 @@ export class MemberTracker {
     if (!isInitial || !areSameMembers(configuration, this.#applied)) this.#unreported.push(configuration);
     this.#applied = configuration;
     this.#endChanges();
+  }
+
+  /**
+   * Keeps the links of the current members for a moment. Call it before a transaction changes them: its client may be
+   * connected to a member that it removes, and may add that member again at once, as ZooKeeper allows.
+   */
+  linger(): void {
+    this.#lingering = { members: membersOf(this.#applied), leftMs: lingerMs };
+  }
+
+  /** Returns true if the peers may have changed. */
+  tick(tickMs: number): boolean {
+    if (this.#lingering === undefined || this.#applied.outgoing !== undefined) return false;
+    this.#lingering.leftMs -= tickMs;
+    if (this.#lingering.leftMs > 0) return false;
+    this.#lingering = undefined;
+    return true;
   }
 
   takeUnreported(): readonly LoggedConfiguration[] {

@@ -318,10 +318,8 @@ export class ReplicaDriver implements Replica {
     const successor = this.#progress.isMachineStuck ? this.#chooseSuccessor() : undefined;
     if (successor !== undefined) this.#feed({ kind: "handOver", to: successor });
     this.#keeper.tick();
-    if (this.#isRemoved) {
-      this.#links.setPeers(this.#peers);
-      this.#calls.tickRemoval();
-    }
+    if (this.#members.tick(this.#settings.tickMs) || this.#isRemoved) this.#links.setPeers(this.#peers);
+    if (this.#isRemoved) this.#calls.tickRemoval();
     this.#step({ kind: "tick" });
     this.#writer.tick();
   }
@@ -440,6 +438,7 @@ export class ReplicaDriver implements Replica {
         if (record?.kind === "comparison") this.#controls.onComparison(record.nonce);
         else if (record !== undefined || entry.configuration !== undefined) this.#isHistoryChanged = true;
         if (entry.configuration !== undefined) {
+          if (entry.kind === "txn") this.#members.linger();
           this.#members.apply({ ...entry.configuration, position: entry.zxid }, restatesMembers(record));
           this.#links.setPeers(this.#peers);
         }

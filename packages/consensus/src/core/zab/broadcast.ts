@@ -86,8 +86,8 @@ export function forwardWaiting(state: ZabState): void {
  * transaction will change.
  */
 function proposeQueued(state: ZabState, leading: Leading): void {
-  if (state.applied < leading.initialEnd) return;
   const { queue } = state.workload;
+  if (queue.length === 0 || state.applied < leading.initialEnd || isChangeEnding(state)) return;
   let taken = 0;
   for (const queued of queue) {
     if (isFull(state, leading)) break;
@@ -97,6 +97,15 @@ function proposeQueued(state: ZabState, leading: Leading): void {
     propose(state, leading, queued);
   }
   if (taken > 0) queue.splice(0, taken);
+}
+
+/**
+ * True from the commit of a change of members until the leader has applied all of it. A client may have the response
+ * already, so its next change must wait for the end instead of being rejected.
+ */
+function isChangeEnding({ log: { configuration, previousConfiguration }, committed, applied }: ZabState): boolean {
+  if (configuration.position <= applied) return false;
+  return configuration.position <= committed || previousConfiguration?.outgoing !== undefined;
 }
 
 function isPresent(leading: Leading, { node, session, link }: RequestOrigin): boolean {
