@@ -6,30 +6,17 @@ export interface LinkedSignal extends Disposable {
 }
 
 /**
- * Creates a signal that follows several others. Dispose it when the call that needs it has ended.
- *
- * `AbortSignal.any` keeps memory for every call as long as a long-lived source has a listener (nodejs/node#54614). This
- * function keeps none after disposal.
+ * Creates a signal that follows several others. Dispose it when the call that needs it has ended. `AbortSignal.any` keeps
+ * memory for every call as long as a long-lived source has a listener (nodejs/node#54614).
  */
 export function linkSignals(sources: readonly (AbortSignal | undefined)[]): LinkedSignal {
   const controller = new AbortController();
-  const unlinks: (() => void)[] = [];
-  const dispose = (): void => {
-    for (const unlink of unlinks.splice(0)) unlink();
+  const dispose = (): void => sources.forEach((source) => offAbort(source, abort));
+  const abort = (): void => {
+    controller.abort(sources.find((source) => source?.aborted)?.reason);
+    dispose();
   };
-  for (const source of sources) {
-    if (source === undefined) continue;
-    if (source.aborted) {
-      controller.abort(source.reason);
-      break;
-    }
-    const abort = (): void => {
-      controller.abort(source.reason);
-      dispose();
-    };
-    onAbort(source, abort);
-    unlinks.push(() => offAbort(source, abort));
-  }
-  if (controller.signal.aborted) dispose();
+  if (sources.some((source) => source?.aborted)) abort();
+  else for (const source of sources) onAbort(source, abort);
   return { signal: controller.signal, [Symbol.dispose]: dispose };
 }

@@ -1,4 +1,4 @@
-import { showValue } from "@tutti/stdx";
+import { isOutOfSpace, showValue } from "@tutti/stdx";
 import { ConsensusError } from "../consensus-error.ts";
 import type { Apply } from "../core/effects.ts";
 import { type Entry, type Snapshot, unnamedClient } from "../core/entry.ts";
@@ -28,6 +28,8 @@ export interface RunnerListener {
   threw(position: Zxid, cause: unknown): void;
   restored(snapshot: Snapshot): void;
   snapshotTaken(snapshot: Snapshot, bytes: number): void;
+  /** The snapshot did not fit the disk. The log still holds its entries. */
+  snapshotAbandoned(position: Zxid): void;
   /** Asynchronous work has ended, so the replica can continue. */
   continued(): void;
   failed(error: ConsensusError): void;
@@ -177,6 +179,7 @@ export class MachineRunner {
   snapshotIfDue(members: { readonly ofSnapshot: Pick<SnapshotHead, "configuration"> }): void {
     const isDue = this.#schedule.isDue || (this.#needsSnapshot && this.applied > 0n);
     if (!isDue || this.#writing !== undefined || this.isBusy || this.applied < this.#held) return;
+    const isOptional = !this.#needsSnapshot;
     this.#needsSnapshot = false;
     this.#schedule.begun();
     const machine = this.#machine;
@@ -214,6 +217,7 @@ export class MachineRunner {
       },
       (thrown: unknown) => {
         this.#writing = undefined;
+        if (isOptional && isOutOfSpace(thrown)) return this.listener?.snapshotAbandoned(head.position);
         // A view may fail because `restore` has replaced its state.
         const isSuperseded = thrown instanceof ConsensusError && thrown.code === "machine-failed" && isCanceled();
         if (!isSuperseded) this.listener?.failed(ConsensusError.from(thrown, "storage-failed"));

@@ -7,7 +7,7 @@ import type { ReplicaMessage } from "../core/messages.ts";
 import type { LoggedConfiguration, Members } from "../core/configuration.ts";
 import type { Input, ReplicaCore } from "../core/replica-core.ts";
 import { SequenceMap } from "../core/sequence-map.ts";
-import type { Zxid } from "../core/zxid.ts";
+import { formatZxid, type Zxid } from "../core/zxid.ts";
 import { explainStatus } from "../core/zab/zab-status.ts";
 import { ConsensusError } from "../consensus-error.ts";
 import type { Wal } from "../log/wal.ts";
@@ -454,6 +454,8 @@ export class ReplicaDriver implements Replica {
         this.#feed({ kind: "snapshot", snapshot });
         this.#reports.push(() => this.#emitter.emit("snapshot", { position: snapshot.position, bytes }));
       },
+      snapshotAbandoned: (position) =>
+        this.#warn(`the snapshot at ${formatZxid(position)} does not fit the disk, so the log grows; free some space`),
       continued: () => this.#perform(),
       failed: (error) => this.#stop(error),
     };

@@ -1,6 +1,7 @@
+import { isOutOfSpace } from "@tutti/stdx";
 import type { Snapshot } from "../core/entry.ts";
 import type { SnapshotHead } from "../log/snapshot-file.ts";
-import type { Wal } from "../log/wal.ts";
+import type { StagedSnapshot, Wal } from "../log/wal.ts";
 
 export interface SnapshotSource {
   readonly wal: Pick<Wal, "stageSnapshot">;
@@ -25,8 +26,9 @@ export async function writeSnapshot(
   source: SnapshotSource,
 ): Promise<{ snapshot: Snapshot; bytes: number } | undefined> {
   const { wal, head, table, chunks, first, isStreamed, isCanceled } = source;
+  let staged: StagedSnapshot | undefined;
   try {
-    const staged = await wal.stageSnapshot(head);
+    staged = await wal.stageSnapshot(head);
     const kept = isStreamed ? [] : [table];
     let bytes = table.length;
     await staged.append(table);
@@ -43,6 +45,10 @@ export async function writeSnapshot(
     }
     await staged.finish();
     return { snapshot: { ...head, chunks: kept }, bytes };
+  } catch (thrown) {
+    // The file would keep the disk full for the log.
+    if (isOutOfSpace(thrown)) await staged?.abandon();
+    throw thrown;
   } finally {
     await chunks.return(undefined);
   }

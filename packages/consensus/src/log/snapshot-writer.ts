@@ -1,3 +1,4 @@
+import { isOutOfSpace } from "@tutti/stdx";
 import type { Zxid } from "../core/zxid.ts";
 import type { Disk, DiskFile } from "../ports/disk.ts";
 import { crc32 } from "./crc32.ts";
@@ -45,7 +46,10 @@ export class SnapshotWriter {
     const { position } = head;
     const name = `${snapshotName(position)}-${serial}.tmp`;
     const writer = new SnapshotWriter(disk, await disk.open(name), { position, name });
-    await writer.#write(encodeSnapshotHead(node, head));
+    await writer.#write(encodeSnapshotHead(node, head)).catch(async (thrown: unknown) => {
+      if (isOutOfSpace(thrown)) await writer.abandon();
+      throw thrown;
+    });
     return writer;
   }
 

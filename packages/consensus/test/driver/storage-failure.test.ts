@@ -38,6 +38,30 @@ describe("a disk that fails", () => {
     expect(failures).toBeGreaterThan(50);
   });
 
+  test.each([0, 1, 2])("to take write %i of a snapshot loses only that snapshot", async (failingWrite) => {
+    const disk = createSimDisk();
+    let isFull = true;
+    const open = async (name: string): Promise<DiskFile> => {
+      const file = await disk.open(name);
+      let writeCount = 0;
+      const write: DiskFile["write"] = (bytes, offset) =>
+        isFull && writeCount++ === failingWrite ? Promise.reject(new Error("ENOSPC: no space")) : file.write(bytes, offset);
+      return name.startsWith("snapshot") ? { ...file, write } : file;
+    };
+    const storage = new Proxy(disk, { get: (target, key) => (key === "open" ? open : Reflect.get(target, key)) });
+    await using replica = await openReplica({
+      ...{ id: 1, members: [1], protocol: zab(), storage, transport: createMemoryNetwork().transport },
+      ...{ snapshotEntries: 5, machine: { apply: () => undefined, view: () => [bytesOf("1")], restore: () => undefined } },
+    });
+    const warnings: string[] = [];
+    replica.events.on("warning", ({ message }) => warnings.push(message));
+    while (warnings.length === 0) await replica.propose(bytesOf("1"));
+    expect(warnings[0]).toContain("does not fit the disk");
+    expect((await disk.list()).filter((name) => name.startsWith("snapshot"))).toEqual([]);
+    isFull = false;
+    while (replica.status().counts.snapshots === 0) await replica.propose(bytesOf("1"));
+  });
+
   test("that does not really sync is found by the same check", async () => {
     let lostTotal = 0;
     for (let seed = 1; seed <= 10; seed += 1)

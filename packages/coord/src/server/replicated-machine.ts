@@ -62,7 +62,7 @@ function decodeSerial(bytes: Uint8Array): number {
 }
 
 export interface ReplicatedMachineOptions {
-  readonly clock: Pick<ServerClock, "drawName">;
+  readonly clock: Pick<ServerClock, "drawName" | "after">;
   /** Size of the chunks in which a view is encoded. Default: it follows the load. */
   readonly viewChunkBytes?: number | undefined;
 }
@@ -71,7 +71,10 @@ export interface ReplicatedMachineOptions {
  * Requests wait while a chunk of a view is encoded, so chunks are small. They grow with the transactions since the last chunk. Otherwise
  * snapshots would fall behind a busy log, which takes memory, and which a restart must apply.
  */
-const viewChunks = { bytesMin: 48 * 1024, bytesMax: 1024 * 1024, bytesPerLogByte: 16 };
+const viewChunks = { bytesMin: 24 * 1024, bytesMax: 1024 * 1024, bytesPerLogByte: 16 };
+
+/** The pauses go on for some chunks after a write, because the next write is likely. */
+const pauses = { delayMs: 1, countAfterWrite: 16 };
 
 const nothing = new Uint8Array(0);
 
@@ -197,7 +200,7 @@ export class ReplicatedMachine implements AsyncMachine, Replication {
     return packedChunks(this.#machine.snapshot());
   }
 
-  view(): Iterable<Uint8Array> {
+  view(): AsyncIterable<Uint8Array> {
     const { bytesMin, bytesMax, bytesPerLogByte } = viewChunks;
     const nextBytes = (): number => {
       const bytes = Math.min(bytesMax, Math.max(bytesMin, bytesPerLogByte * this.#logBytes));
@@ -205,7 +208,19 @@ export class ReplicatedMachine implements AsyncMachine, Replication {
       return bytes;
     };
     this.#logBytes = 0;
-    return packedChunks(this.#machine.snapshot(this.#options.viewChunkBytes ?? nextBytes));
+    return this.#withPauses(packedChunks(this.#machine.snapshot(this.#options.viewChunkBytes ?? nextBytes)));
+  }
+
+  /** Leaves the event loop and the processor to the clients after each chunk, for as long as they write. */
+  async *#withPauses(chunks: Iterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+    let pauseCount = 0;
+    for (const chunk of chunks) {
+      yield chunk;
+      if (this.#logBytes > 0) pauseCount = pauses.countAfterWrite;
+      if (pauseCount === 0) continue;
+      pauseCount -= 1;
+      await new Promise<void>((resolve) => void this.#options.clock.after(pauses.delayMs, resolve));
+    }
   }
 
   async restoreStream(chunks: AsyncIterable<Uint8Array>): Promise<void> {
