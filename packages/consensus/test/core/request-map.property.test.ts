@@ -4,7 +4,10 @@ import { requestKey } from "../../src/core/entry.ts";
 import { RequestMap } from "../../src/core/request-map.ts";
 import { SequenceMap } from "../../src/core/sequence-map.ts";
 
-const key = fc.oneof(fc.nat(40), fc.nat(5).map((index) => index * 2 ** 32 + 1));
+const key = fc.oneof(
+  fc.nat(40),
+  fc.nat(5).map((index) => index * 2 ** 32 + 1),
+);
 const steps = fc.array(fc.record({ isSet: fc.boolean(), client: fc.bigInt(0n, 2n), sequence: key }), { size: "large" });
 
 test("a sequence map behaves like a Map that is sorted by key", () => {

@@ -16,7 +16,9 @@ test("reads from a server on one signal take linear work, and leave no listener"
   await using topics = await connectTopics(server.address);
   const topic = await topics.openTopic("orders");
   await topic.send({ value: "1" });
-  const work = await countSignalWork(200, (signal) => Array.fromAsync(topic.read({ signal })));
+  const work = await countSignalWork(200, async (signal) => {
+    for await (const { value } of topic.read({ signal })) expect(value).toBe("1");
+  });
   expect(work.stepsPerCall).toBeLessThanOrEqual(1);
   expect(work.listenersLeft).toBe(0);
 });
