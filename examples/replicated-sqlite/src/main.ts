@@ -6,6 +6,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import type { MemberAddress, Members } from "@tutti/consensus";
 import type { Calls, MemberSettings } from "./member.ts";
+import type { Statement } from "./sqlite-machine.ts";
 
 const root = await mkdtemp(path.join(tmpdir(), "example-sqlite-"));
 const processes = new Map<number, ChildProcess>();
@@ -19,7 +20,9 @@ async function call<Name extends keyof Calls>(
   const child = processes.get(id);
   if (child === undefined) throw new Error(`member ${id} does not run`);
   child.send({ name, value });
-  return ((await once(child, "message")) as [{ result: unknown }])[0].result;
+  const [{ result, error }] = (await once(child, "message")) as [{ result?: unknown; error?: string }];
+  if (error !== undefined) throw new Error(error);
+  return result;
 }
 
 async function start(id: number, members: Members): Promise<void> {
@@ -52,7 +55,11 @@ for (const id of first.voters) await call(id, "leader");
 await call(1, "execute", { sql: "create table orders (id integer primary key, amount integer)" });
 for (let order = 1; order <= 50; order += 1) await insert(1 + (order % 3), order);
 console.log("three members:", await total(3));
-console.log("the same order again:", await insert(2, 50));
+console.log("the same order again:", await insert(2, 50).catch(String));
+const fail = (statement: Statement): Promise<unknown> => call(2, "execute", statement).catch(() => "rejected");
+const badValues = JSON.parse("[51, [1]]") as number[];
+console.log("a bad value:", await fail({ sql: "insert into orders values (?, ?)", values: badValues }));
+console.log("half a statement:", await fail({ sql: "insert or fail into orders values (99, 1), (50, 1)" }));
 
 const leader = Number(await call(1, "leader"));
 const [one = 0, other = 0] = first.voters.filter((id) => id !== leader);

@@ -45,7 +45,9 @@ const calls = {
   },
   execute: async (statement: Statement): Promise<unknown> => {
     const { answer } = await replica.propose(Buffer.from(JSON.stringify(statement)));
-    return JSON.parse(Buffer.from(answer).toString());
+    const { changes, error } = JSON.parse(Buffer.from(answer).toString()) as { changes?: number; error?: string };
+    if (error !== undefined) throw new Error(error);
+    return changes;
   },
   query: (sql: string) => replica.read(() => machine.query(sql)),
   leader: () => replica.read(() => replica.status().leader),
@@ -55,7 +57,10 @@ const calls = {
 export type Calls = typeof calls;
 
 process.on("message", ({ name, value }: { name: keyof Calls; value: never }) => {
-  void Promise.resolve(calls[name](value)).then((result) => process.send?.({ result }));
+  void Promise.resolve(calls[name](value)).then(
+    (result) => process.send?.({ result }),
+    (error: Error) => process.send?.({ error: error.message }),
+  );
 });
 process.once("disconnect", () => void replica.close().then(() => machine.close()));
 process.send?.(transport.address);

@@ -9,8 +9,12 @@ export interface Statement {
   readonly values?: readonly SQLInputValue[];
 }
 
-/** SQLite's codes for a wrong statement, a broken constraint and a wrong type. All replicas get them alike. */
-const requestErrors: ReadonlySet<number> = new Set([1, 19, 20]);
+/** SQLite's codes for failures of permissions, locks, memory and files. They can differ between replicas. */
+const replicaFailures: ReadonlySet<number> = new Set([3, 5, 7, 8, 9, 10, 11, 13, 14, 15, 22, 26]);
+/** Other statements, such as `commit`, `pragma` and `attach`, act outside the transaction. */
+const allowedStatement = /^\s*(insert|replace|update|delete|with|select|create(?!\s+temp)|drop|alter)\b/i;
+/** SQLite's limit. */
+const valuesMax = 32_766;
 
 /** A database in a file. A transaction is one statement, and its answer is JSON. */
 export class SqliteMachine implements AsyncMachine {
@@ -31,20 +35,27 @@ export class SqliteMachine implements AsyncMachine {
   }
 
   apply(position: bigint, txn: Uint8Array): Uint8Array {
-    const { sql, values = [] } = JSON.parse(Buffer.from(txn).toString()) as Statement;
     this.#database.exec("begin");
-    let answer: object;
     try {
-      answer = { changes: this.#database.prepare(sql).run(...values).changes };
+      const changes = this.#run(JSON.parse(Buffer.from(txn).toString()) as Statement);
+      this.#storePosition(position);
+      this.#database.exec("commit");
+      return Buffer.from(JSON.stringify({ changes }));
     } catch (thrown) {
       const { errcode = 0, message } = thrown as Error & { readonly errcode?: number };
-      // Other errors, such as a full disk, stop this replica.
-      if (!requestErrors.has(errcode & 0xff)) throw thrown;
-      answer = { error: message };
+      // A failure of this replica stops it. A RangeError is a lack of stack or memory.
+      if (replicaFailures.has(errcode & 0xff) || thrown instanceof RangeError) throw thrown;
+      // Any other error comes from the request, so all replicas undo the request alike, and continue.
+      if (this.#database.isTransaction) this.#database.exec("rollback");
+      this.#storePosition(position);
+      return Buffer.from(JSON.stringify({ error: message }));
     }
-    this.#storePosition(position);
-    this.#database.exec("commit");
-    return Buffer.from(JSON.stringify(answer));
+  }
+
+  #run({ sql, values = [] }: Statement): number | bigint {
+    if (!allowedStatement.test(sql)) throw new Error(`a statement must read or change tables, got ${sql}`);
+    if (values.length > valuesMax) throw new Error(`a statement has at most ${valuesMax} values, got ${values.length}`);
+    return this.#database.prepare(sql).run(...values).changes;
   }
 
   /** Transactions wait for the first chunk, so the copy shows the position of the snapshot. */
@@ -86,7 +97,8 @@ export class SqliteMachine implements AsyncMachine {
   }
 
   #storePosition(position: bigint): void {
-    this.#database.prepare("update applied set position = ?").run(String(position));
+    const { changes } = this.#database.prepare("update applied set position = ?").run(String(position));
+    if (changes !== 1) throw new Error("the table applied must keep its one row");
   }
 }
 
