@@ -181,6 +181,7 @@ const consensus: readonly TopicGroup[] = [
     "Replication",
     "",
     ["Open and use a replica", "replica"],
+    ["Typed machines", "typed", /Typed|Command|MachineDefinition|defineMachine/],
     ["Write a state machine", "machine", /Machine|^Prepare|Chunks/],
     ["Choose a protocol", "protocols", /paxos|zab|protocol|timing|ticks/i],
     ["Disks, networks and clocks", "ports", /Disk|Transport|Network|Clock|^Link|MemberAddress/],

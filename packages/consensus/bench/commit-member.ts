@@ -1,7 +1,14 @@
 // The counterpart of hashicorp-raft.go, with default options. Usage: KIND ID DIRECTORY PORT_1 PORT_2 PORT_3.
 // KIND is a protocol, or the number of keys in the state of a typed machine on ZAB.
 import { createInterface } from "node:readline";
-import { createFileDisk, createTcpTransport, type MemberAddress, openReplica, zab } from "../src/index.ts";
+import {
+  createFileDisk,
+  createTcpTransport,
+  defineMachine,
+  type MemberAddress,
+  openReplica,
+  openTypedReplica,
+} from "../src/index.ts";
 import { type ProtocolName, protocols } from "../test/real/protocols.ts";
 
 interface Member {
@@ -27,7 +34,30 @@ async function openBytes(protocol: ProtocolName): Promise<Member> {
   };
 }
 
-const { isLeader, call, appliedCount } = await openBytes(kind as ProtocolName);
+async function openTyped(keyCount: number): Promise<Member> {
+  const keyOf = (index: number): string => `user-${(index * 7919) % keyCount}`;
+  const machine = defineMachine({
+    initial: { users: new Map(Array.from({ length: keyCount }, (_, index) => [keyOf(index), { points: 0 }])) },
+    commands: {
+      addPoints(state, key: string, points: number) {
+        const user = state.users.get(key);
+        if (user === undefined) throw new Error(`unknown user ${key}`);
+        return (user.points += points);
+      },
+    },
+  });
+  const replica = await openTypedReplica({ ...options, machine });
+  await replica.read(() => undefined);
+  return {
+    isLeader: replica.status().leader === id,
+    call: (index) => replica.commands.addPoints(keyOf(index), 5),
+    appliedCount: () => replica.status().counts.applied,
+  };
+}
+
+const { isLeader, call, appliedCount } = await (kind in protocols
+  ? openBytes(kind as ProtocolName)
+  : openTyped(Number(kind)));
 console.log(isLeader ? "leader" : "follower");
 for await (const line of createInterface({ input: process.stdin })) {
   const [outstanding = 0, count = 0] = line.split(" ").map(Number);

@@ -1,5 +1,12 @@
 export { ConsensusError, type ConsensusErrorCode, type ConsensusErrorOptions } from "./consensus-error.ts";
 export { openReplica, type ReplicaOptions } from "./driver/open-replica.ts";
+export { type Commands, defineMachine, type MachineDefinition } from "./typed/define-machine.ts";
+export {
+  type CommandCalls,
+  openTypedReplica,
+  type TypedReplica,
+  type TypedReplicaOptions,
+} from "./typed/open-typed-replica.ts";
 export { recoverQuorum, type RecoverQuorumOptions } from "./driver/recover-quorum.ts";
 export { type MemberList } from "./driver/change-members.ts";
 export { type FollowerStatus } from "./core/replica-core.ts";

@@ -8,9 +8,11 @@ import {
   createProposer,
   createTcpTransport,
   createZabCore,
+  defineMachine,
   type Machine,
   majority,
   openReplica,
+  openTypedReplica,
   paxos,
   type Protocol,
   type Replica,
@@ -23,6 +25,7 @@ import {
   createSimDisk,
   createSimWorld,
   createTorment,
+  createTypedWorkload,
   createUnsyncedDisk,
   replayScenario,
   shrinkScenario,
@@ -50,6 +53,12 @@ function open(more: object): Promise<Replica> {
 
 test("every function that takes options reports an unknown one once", async () => {
   await using replica = await open({});
+  const typedMachine = { initial: {}, commands: { pass: () => 1 } };
+  const openTyped = (more: object) => {
+    const { transport } = createMemoryNetwork();
+    return openTypedReplica({ id: 1, members, machine: typedMachine, storage: createMemoryDisk(), transport, ...more });
+  };
+  await using typed = await openTyped({});
   const short = { seed: 1, voters: 1, observers: 0, durationMs: 10 };
   const { scenario } = simulate(short);
   const world = { seed: 1, ids: [1], main: () => undefined };
@@ -57,6 +66,11 @@ test("every function that takes options reports an unknown one once", async () =
     "Replica.propose": (unknown) => replica.propose(new Uint8Array(1), unknown),
     "Replica.propose, request": (unknown) =>
       replica.propose(new Uint8Array(1), { request: { client: 7n, sequence: 1, ...unknown } }),
+    defineMachine: (unknown) => defineMachine({ ...typedMachine, ...unknown }),
+    openTypedReplica: async (unknown) => (await openTyped(unknown)).close(),
+    "TypedReplica.withOptions": (unknown) => typed.withOptions(unknown),
+    "TypedReplica.read": (unknown) => typed.read(() => 1, unknown),
+    createTypedWorkload: (unknown) => createTypedWorkload(typedMachine, { call: () => ["pass"], ...unknown }),
     "Replica.read": (unknown) => replica.read(() => 1, unknown),
     "Replica.digest": (unknown) => replica.digest(unknown),
     "Replica.transferLeadership": (unknown) => replica.transferLeadership(1, unknown),

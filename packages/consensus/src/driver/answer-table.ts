@@ -139,21 +139,22 @@ export class AnswerTable {
       rows.push([unnamedClient, extraRows.evicted, extra(this.#evicted.encode())]);
     }
     for (const [client, { answers, sequences, droppedCount }] of this.#clients) {
-      for (const sequence of sequences.slice(droppedCount)) rows.push([client, sequence, answers.get(sequence) as Answer]);
+      for (const sequence of sequences.slice(droppedCount))
+        rows.push([client, sequence, answers.get(sequence) as Answer]);
     }
     const length = rows.reduce((sum, row) => sum + answerHeaderBytes + bytesOf(row[2]).length, 0);
     const bytes = new Uint8Array(length);
     const view = new DataView(bytes.buffer);
     let offset = 0;
     for (const [client, sequence, known] of rows) {
-        const answer = bytesOf(known);
-        view.setBigUint64(offset, BigInt.asUintN(64, client), true);
-        view.setBigUint64(offset + 8, BigInt(sequence), true);
-        view.setBigUint64(offset + 16, known.position, true);
-        view.setUint8(offset + 24, markOf(known));
-        view.setUint32(offset + 25, answer.length, true);
-        bytes.set(answer, offset + answerHeaderBytes);
-        offset += answerHeaderBytes + answer.length;
+      const answer = bytesOf(known);
+      view.setBigUint64(offset, BigInt.asUintN(64, client), true);
+      view.setBigUint64(offset + 8, BigInt(sequence), true);
+      view.setBigUint64(offset + 16, known.position, true);
+      view.setUint8(offset + 24, markOf(known));
+      view.setUint32(offset + 25, answer.length, true);
+      bytes.set(answer, offset + answerHeaderBytes);
+      offset += answerHeaderBytes + answer.length;
     }
     return bytes;
   }

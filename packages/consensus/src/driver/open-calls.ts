@@ -124,9 +124,19 @@ export class OpenCalls {
     const { signal, timeoutMs } = options;
     return this.wait<ProposeResult>({ signal, timeoutMs, maybeApplied: true }, end, ({ resolve, reject }) => {
       if (this.#byRequest.get(name) !== undefined)
-        return reject(new ConsensusError("overloaded", `request ${requestKey(name)} is already in flight on this replica`));
+        return reject(
+          new ConsensusError("overloaded", `request ${requestKey(name)} is already in flight on this replica`),
+        );
       const graceMs = graceOf(options);
-      const open: OpenProposal = { resolve, reject, graceMs, request: name, answer: undefined, answeredAt: undefined, hasOutcome: false };
+      const open: OpenProposal = {
+        resolve,
+        reject,
+        graceMs,
+        request: name,
+        answer: undefined,
+        answeredAt: undefined,
+        hasOutcome: false,
+      };
       this.#proposals.set(proposal, open);
       this.#byRequest.set(name, open);
       this.#parts.counts.proposed += 1;

@@ -21,6 +21,7 @@ export { type Scenario, type ShrinkOptions } from "./shrink.ts";
 export { simulateStack, type StackOptions, type StackReport } from "./simulate-stack.ts";
 export { stackFaults } from "./stack-plants.ts";
 export { type CallInput, type ClientCall, type StackWorkload } from "./stack-workload.ts";
+export { type CommandCall, createTypedWorkload, type TypedWorkloadOptions } from "./typed-workload.ts";
 export { type DecreeFault, simulateDecree } from "./simulate-decree.ts";
 export { createUnsyncedDisk, type UnsyncedDiskOptions } from "./unsynced-disk.ts";
 export { simulate, type SimulationOptions, type SimulationReport } from "./simulate.ts";

@@ -45,13 +45,18 @@ describe("a disk that fails", () => {
       const file = await disk.open(name);
       let writeCount = 0;
       const write: DiskFile["write"] = (bytes, offset) =>
-        isFull && writeCount++ === failingWrite ? Promise.reject(new Error("ENOSPC: no space")) : file.write(bytes, offset);
+        isFull && writeCount++ === failingWrite
+          ? Promise.reject(new Error("ENOSPC: no space"))
+          : file.write(bytes, offset);
       return name.startsWith("snapshot") ? { ...file, write } : file;
     };
     const storage = new Proxy(disk, { get: (target, key) => (key === "open" ? open : Reflect.get(target, key)) });
     await using replica = await openReplica({
       ...{ id: 1, members: [1], protocol: zab(), storage, transport: createMemoryNetwork().transport },
-      ...{ snapshotEntries: 5, machine: { apply: () => undefined, view: () => [bytesOf("1")], restore: () => undefined } },
+      ...{
+        snapshotEntries: 5,
+        machine: { apply: () => undefined, view: () => [bytesOf("1")], restore: () => undefined },
+      },
     });
     const warnings: string[] = [];
     replica.events.on("warning", ({ message }) => warnings.push(message));

@@ -133,30 +133,36 @@ test("an observer that joins by reconfig gets the data, and can leave again", as
   expect(observer.mode).toBe("looking");
 });
 
-test.each(["leader", "other follower", "same follower"])("a client of the %s can remove a follower, and add it at once", async (host) => {
-  const dataDir = await newDirectory();
-  const ports = await freePorts(3);
-  const servers = new Map(ports.map((port, index) => [index + 1, { host: "127.0.0.1", port }]));
-  const options = { servers, reconfigEnabled: true, superDigest };
-  const running = await Promise.all(
-    [1, 2, 3].map((id) => startMember({ ...options, id, dataDir: join(dataDir, String(id)) })),
-  );
-  for (const server of running) closers.push(() => server.close());
-  for (const server of running) await server.serving;
-  const leaving = running.findIndex((server) => server.mode === "follower");
-  const mode = host === "leader" ? host : "follower";
-  const own = host === "same follower" ? running[leaving] : running.findLast((server) => server.mode === mode);
-  const admin = new RawClient(own?.address.port ?? 0);
-  closers.push(() => admin.destroy());
-  await admin.open();
-  await admin.request({ type: "auth", authType: 0, scheme: "digest", auth: new TextEncoder().encode("super:test") }, -4);
-  const change = { type: "reconfig", joining: null, leaving: null, newMembers: null, curConfigId: -1n } as const;
-  const joining = `server.${leaving + 1}=127.0.0.1:${ports[leaving]}:0:participant`;
-  const errors: unknown[] = [];
-  for (let round = 0; round < 10; round += 1) {
-    errors.push((await admin.request({ ...change, leaving: String(leaving + 1) }))?.header.err);
-    errors.push((await admin.request({ ...change, joining }))?.header.err);
-  }
-  expect(errors).toEqual(Array.from({ length: 20 }, () => 0));
-  await expect.poll(() => running[leaving]?.mode).toBe("follower");
-});
+test.each(["leader", "other follower", "same follower"])(
+  "a client of the %s can remove a follower, and add it at once",
+  async (host) => {
+    const dataDir = await newDirectory();
+    const ports = await freePorts(3);
+    const servers = new Map(ports.map((port, index) => [index + 1, { host: "127.0.0.1", port }]));
+    const options = { servers, reconfigEnabled: true, superDigest };
+    const running = await Promise.all(
+      [1, 2, 3].map((id) => startMember({ ...options, id, dataDir: join(dataDir, String(id)) })),
+    );
+    for (const server of running) closers.push(() => server.close());
+    for (const server of running) await server.serving;
+    const leaving = running.findIndex((server) => server.mode === "follower");
+    const mode = host === "leader" ? host : "follower";
+    const own = host === "same follower" ? running[leaving] : running.findLast((server) => server.mode === mode);
+    const admin = new RawClient(own?.address.port ?? 0);
+    closers.push(() => admin.destroy());
+    await admin.open();
+    await admin.request(
+      { type: "auth", authType: 0, scheme: "digest", auth: new TextEncoder().encode("super:test") },
+      -4,
+    );
+    const change = { type: "reconfig", joining: null, leaving: null, newMembers: null, curConfigId: -1n } as const;
+    const joining = `server.${leaving + 1}=127.0.0.1:${ports[leaving]}:0:participant`;
+    const errors: unknown[] = [];
+    for (let round = 0; round < 10; round += 1) {
+      errors.push((await admin.request({ ...change, leaving: String(leaving + 1) }))?.header.err);
+      errors.push((await admin.request({ ...change, joining }))?.header.err);
+    }
+    expect(errors).toEqual(Array.from({ length: 20 }, () => 0));
+    await expect.poll(() => running[leaving]?.mode).toBe("follower");
+  },
+);

@@ -58,7 +58,15 @@ export class OpenProposals {
       this.#out.outcome({ kind: "lost", proposal, reason: "overloaded" });
       return;
     }
-    const open = { proposal, request, sentEpoch: undefined, isResent: false, isCovered: false, inFlightBytes: 0, isWaiting: false };
+    const open = {
+      proposal,
+      request,
+      sentEpoch: undefined,
+      isResent: false,
+      isCovered: false,
+      inFlightBytes: 0,
+      isWaiting: false,
+    };
     this.#open.set(proposal, open);
     this.#byRequest.set(request, open);
     this.#wait(open);

@@ -1,0 +1,112 @@
+import { showValue } from "@tutti/stdx";
+
+// A value as a flat list of tokens that JSON can store, so that no depth of nesting needs the stack. The root comes
+// first. The contents of the containers follow in the order of their first mention, each as a count and its items.
+
+/** A JSON primitive stands for itself. Any other value is a tag and its content. */
+export type Token = string | number | boolean | null | readonly [tag: string, content?: unknown];
+
+export type Kind = "Object" | "Dictionary" | "Array" | "Map" | "Set" | "Date" | "Uint8Array" | "Buffer";
+export type Fields = Record<string, unknown>;
+
+const classNames: ReadonlySet<unknown> = new Set(["Object", "Array", "Map", "Set", "Date", "Uint8Array", "Buffer"]);
+
+/** `Dictionary` is an object without a prototype. Names identify classes across realms. undefined: not supported. */
+export function kindOf(value: object): Kind | undefined {
+  const prototype = Object.getPrototypeOf(value) as object | null;
+  if (prototype === Object.prototype) return "Object";
+  if (prototype === Array.prototype) return "Array";
+  if (prototype === null) return "Dictionary";
+  const name = prototype.constructor?.name;
+  return classNames.has(name) ? (name as Kind) : undefined;
+}
+
+/** Sets a field. An assignment to `__proto__` would change the prototype. */
+export function setField(fields: Fields, key: string, value: unknown): void {
+  if (key !== "__proto__") fields[key] = value;
+  else Object.defineProperty(fields, key, { value, writable: true, enumerable: true, configurable: true });
+}
+
+/**
+ * Flattens a value. Objects that it holds twice stay one object. `keep` may return a value that stands for an object,
+ * function or symbol, and is not copied. Throws a `TypeError` for any other unsupported value.
+ */
+export function flatten(root: unknown, keep?: (value: unknown) => unknown): Token[] {
+  const ids = new Map<object, number>();
+  const tokenOf = (value: unknown): Token => {
+    if (typeof value === "string" || typeof value === "boolean" || value === null) return value;
+    if (typeof value === "number")
+      return Object.is(value, -0) ? ["number", "-0"] : Number.isFinite(value) ? value : ["number", String(value)];
+    if (typeof value === "bigint") return ["bigint", String(value)];
+    if (value === undefined) return ["undefined"];
+    const kept = keep?.(value);
+    if (kept !== undefined) return ["kept", kept];
+    const kind = typeof value === "object" ? kindOf(value) : undefined;
+    if (kind === undefined) throw unsupported(value);
+    const id = ids.get(value);
+    if (id !== undefined) return ["same", id];
+    ids.set(value, ids.size);
+    if (kind === "Date") return [kind, String((value as Date).getTime())];
+    if (kind === "Uint8Array" || kind === "Buffer") return [kind, Buffer.from(value as Uint8Array).toString("base64")];
+    return [kind];
+  };
+  const tokens = [tokenOf(root)];
+  for (const container of ids.keys()) {
+    const kind = kindOf(container);
+    if (kind === "Date" || kind === "Uint8Array" || kind === "Buffer") continue;
+    const start = tokens.push(0);
+    if (kind === "Array" || kind === "Set") for (const item of container as unknown[]) tokens.push(tokenOf(item));
+    else if (kind === "Map")
+      for (const [key, item] of container as Map<unknown, unknown>) tokens.push(tokenOf(key), tokenOf(item));
+    else for (const key of Object.keys(container)) tokens.push(key, tokenOf((container as Fields)[key]));
+    tokens[start - 1] = tokens.length - start;
+  }
+  return tokens;
+}
+
+function unsupported(value: unknown): TypeError {
+  const got = typeof value === "object" ? `an instance of ${value?.constructor?.name}` : `a ${typeof value}`;
+  const rule = "a primitive, plain object, array, Map, Set, Date or Uint8Array";
+  return new TypeError(`a replicated value must be ${rule}, got ${got}`);
+}
+
+const builders: ReadonlyMap<string, (content: string) => object> = new Map<Kind, (content: string) => object>([
+  ["Object", () => ({})],
+  ["Dictionary", () => Object.create(null) as object],
+  ["Array", () => []],
+  ["Map", () => new Map()],
+  ["Set", () => new Set()],
+  ["Date", (timeMs) => new Date(Number(timeMs))],
+  ["Uint8Array", (base64) => new Uint8Array(Buffer.from(base64, "base64"))],
+  // Not from the pool of `Buffer`, whose offsets would differ between replicas.
+  ["Buffer", (base64) => Buffer.from(new Uint8Array(Buffer.from(base64, "base64")).buffer)],
+]);
+
+/** Builds the value whose tokens begin at `start`. */
+export function unflatten(tokens: readonly Token[], start: number = 0): unknown {
+  const objects: object[] = [];
+  let index = start;
+  const next = (): unknown => {
+    const token = tokens[index++];
+    if (typeof token !== "object" || token === null) return token;
+    const [tag, content] = token;
+    if (tag === "undefined" || tag === "kept") return content;
+    if (tag === "same") return objects[content as number];
+    if (tag === "number") return Number(content);
+    if (tag === "bigint") return BigInt(content as string);
+    const built = builders.get(tag)?.(content as string);
+    if (built === undefined) throw new TypeError(`a stored value has the unknown type ${showValue(tag)}`);
+    objects.push(built);
+    return built;
+  };
+  const root = next();
+  for (const container of objects) {
+    if (container instanceof Date || ArrayBuffer.isView(container)) continue;
+    const end = (next() as number) + index;
+    if (Array.isArray(container)) while (index < end) container.push(next());
+    else if (container instanceof Map) while (index < end) container.set(next(), next());
+    else if (container instanceof Set) while (index < end) container.add(next());
+    else while (index < end) setField(container as Fields, next() as string, next());
+  }
+  return root;
+}

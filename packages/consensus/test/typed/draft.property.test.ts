@@ -1,0 +1,138 @@
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { Draft } from "../../src/typed/draft.ts";
+import { decodeChunks, decodeValue, encodeChunks, encodeValue } from "../../src/typed/value-bytes.ts";
+import { flatten } from "../../src/typed/value-tokens.ts";
+
+function createState() {
+  const shared = { count: 0 };
+  return {
+    map: new Map<unknown, unknown>([
+      ["a", 1],
+      ["b", shared],
+      [shared, 3],
+    ]),
+    set: new Set<unknown>(["a", shared, 2]),
+    list: [1, shared, 3, 4] as unknown[],
+    fields: { b: 1, a: shared, 2: 2 } as Record<string, unknown>,
+    date: new Date(5),
+    bytes: Uint8Array.of(1, 2),
+    shared,
+  };
+}
+
+type State = ReturnType<typeof createState>;
+type Operation = (state: State, value: unknown, index: number) => unknown;
+
+const keyOf = (index: number): string => ["a", "b", "c", "1", "2"][index] ?? "";
+const operations: readonly Operation[] = [
+  ({ map }, value, index) => map.set(keyOf(index), value).size,
+  ({ map }, value, index) => map.set(value, index).get(value),
+  ({ map }, value) => map.delete(value),
+  ({ map }, value) => [map.has(value), map.get(value), [...map.values()], map instanceof Map],
+  ({ map }) => map.clear(),
+  ({ map }, value) => map.forEach((item, key) => item === value && map.delete(key)),
+  ({ set }, value) => set.add(value).size,
+  ({ set }, value) => set.delete(value),
+  ({ set }, value) => [Reflect.get(set, "union").call(set, new Set([value])), [...set.entries()]],
+  ({ list }, value) => list.push(value),
+  ({ list }) => list.pop(),
+  ({ list }) => list.shift(),
+  ({ list }, value) => list.unshift(value),
+  ({ list }, value, index) => list.splice(index, 2, value),
+  ({ list }, _, index) => (list.length = Math.min(index, list.length)),
+  ({ list }, value) => [list.reverse().indexOf(value), list.concat(list), Object.keys(list), list.at(-1)],
+  (state, value) => (state.list = state.list.filter((item) => item !== value)),
+  (state) => (state.fields = { ...state.fields }),
+  ({ fields }, value, index) => (fields[keyOf(index)] = value),
+  ({ fields }, _, index) => Reflect.deleteProperty(fields, keyOf(index)),
+  ({ fields }, _, index) => [keyOf(index) in fields, Object.entries(fields)],
+  ({ date }, _, index) => date.setTime(index),
+  ({ bytes }, _, index) => bytes.fill(index),
+  ({ shared }) => (shared.count += 1),
+  ({ list }) => {
+    const late = { count: 0 };
+    list.push(late);
+    return (late.count += 1);
+  },
+];
+
+const step = fc.tuple(fc.nat(operations.length - 1), fc.nat(9), fc.nat(4));
+
+function run(state: State, steps: readonly (readonly [number, number, number])[]): unknown[] {
+  return steps.map(([operation, value, index]) => {
+    const values = [
+      "a",
+      "b",
+      2,
+      undefined,
+      state.shared,
+      state.date,
+      state.list[0],
+      { inner: state.shared },
+      [],
+      state.map,
+    ];
+    return flatten(operations[operation]?.(state, values[value], index));
+  });
+}
+
+test("commands on a draft act as on plain values, and change the state only by their commit", () => {
+  const commands = fc.array(fc.record({ steps: fc.array(step, { maxLength: 15, size: "max" }), isKept: fc.boolean() }));
+  const property = fc.property(commands, (all) => {
+    const state = createState();
+    let model = createState();
+    for (const { steps, isKept } of all) {
+      const before = structuredClone(model);
+      const draft = new Draft();
+      expect(run(draft.viewOf(state) as State, steps)).toEqual(run(model, steps));
+      const commit = draft.prepareCommit();
+      if (isKept) commit();
+      else model = before;
+      // The tokens also show the order of keys, and which objects are the same.
+      expect(flatten(state)).toEqual(flatten(model));
+    }
+  });
+  fc.assert(property, { seed: 1, numRuns: 200 });
+});
+
+test("a change of one key does not read the other keys", () => {
+  const forbid = (): never => expect.unreachable("the map was iterated");
+  const map = Object.assign(new Map([[1, 1]]), { keys: forbid, entries: forbid, [Symbol.iterator]: forbid });
+  const fields = new Proxy<Record<string, number>>({ a: 1 }, { ownKeys: forbid });
+  const draft = new Draft();
+  const view = draft.viewOf({ map, fields }) as { map: Map<number, number>; fields: Record<string, number> };
+  view.map.set(2, 2).delete(1);
+  view.fields["b"] = 2;
+  draft.prepareCommit()();
+  expect([map.has(1), map.get(2), fields["b"]]).toEqual([false, 2, 2]);
+});
+
+test("every supported value is the same after encoding", () => {
+  const kinds = { withBigInt: true, withDate: true, withMap: true, withSet: true, withNullPrototype: true };
+  const odd = fc.constantFrom<unknown>(-0, "\ud800", JSON.parse('{"__proto__":1}'), Buffer.of(1), Uint8Array.of(2));
+  const property = fc.property(fc.tuple(fc.anything(kinds), odd), (value) => {
+    expect(decodeValue(encodeValue(value))).toStrictEqual(value);
+    expect(decodeChunks(encodeChunks(value))).toStrictEqual(value);
+  });
+  fc.assert(property, { seed: 1, numRuns: 200 });
+});
+
+test("a deep and large value is encoded in several chunks, without the stack", () => {
+  let list: object = {};
+  for (let depth = 0; depth < 30_000; depth += 1) list = { next: list };
+  const chunks = encodeChunks(list);
+  expect(chunks.length).toBeGreaterThan(1);
+  expect(flatten(decodeChunks(chunks)).join()).toBe(flatten(list).join());
+});
+
+test("the stored format stays the same", () => {
+  const date = new Date(7);
+  const value = { map: new Map([[1n, new Set([date, undefined])]]), list: [date, Number.NaN, Uint8Array.of(1)] };
+  const stored =
+    '[1,["Object"],4,"map",["Map"],"list",["Array"],2,["bigint","1"],["Set"],' +
+    '3,["Date","7"],["number","NaN"],["Uint8Array","AQ=="],2,["same",4],["undefined"]]';
+  expect(Buffer.from(encodeValue(value)).toString()).toBe(stored);
+  expect(decodeValue(Buffer.from(stored))).toEqual(value);
+  expect(() => decodeValue(Buffer.from("[2,0]"))).toThrow("must have the format 1, got 2");
+});

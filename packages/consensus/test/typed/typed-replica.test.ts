@@ -1,0 +1,164 @@
+import { readFileSync } from "node:fs";
+import { expect, expectTypeOf, test } from "vitest";
+import {
+  type Commands,
+  createMemoryDisk,
+  createMemoryNetwork,
+  defineMachine,
+  type Disk,
+  type MachineDefinition,
+  openTypedReplica,
+  paxos,
+  slotPaxos,
+  type TypedReplicaOptions,
+  zab,
+} from "../../src/index.ts";
+import { createTypedWorkload, simulateStack } from "../../src/sim/index.ts";
+
+class Overdrawn extends Error {}
+
+const bank = defineMachine({
+  initial: { balances: new Map<string, bigint>(), days: new Set<Date>() },
+  commands: {
+    add(state, name: string, amount: bigint = 1n) {
+      const balance = (state.balances.get(name) ?? 0n) + amount;
+      state.balances.delete(name);
+      state.balances.set(name, balance);
+      if (balance < 0n) throw new Overdrawn(`${name} is overdrawn`);
+      return balance;
+    },
+    close: (state, day: Date) => state.days.add(day),
+  },
+});
+
+function openAlone<State extends object, Own extends Commands<State>>(
+  machine: MachineDefinition<State, Own>,
+  more: Partial<TypedReplicaOptions<State, Own>> = {},
+) {
+  const { transport } = createMemoryNetwork();
+  return openTypedReplica({ id: 1, members: [1], machine, storage: createMemoryDisk(), transport, tickMs: 1, ...more });
+}
+
+test("calls and reads have the types of the definition, and return copies", async () => {
+  await using replica = await openAlone(bank);
+  expectTypeOf(replica.commands.add).toEqualTypeOf<(name: string, amount?: bigint) => Promise<bigint>>();
+  expect(await replica.commands.close(new Date(1))).toEqual(new Set([new Date(1)]));
+  (await replica.read((state) => state.days)).clear();
+  await replica.read((state) => state.days.clear());
+  expect(await replica.read((state) => state.days.size)).toBe(1);
+  expect(bank.initial.days.size).toBe(0);
+});
+
+test("a command that throws changes nothing, and stops no replica, also after a restart", async () => {
+  const storage = createMemoryDisk();
+  await using first = await openAlone(bank, { storage });
+  for (const name of ["out of memory", "b"]) await first.commands.add(name);
+  const failure = { code: "proposal-rejected", maybeApplied: false, cause: expect.any(Overdrawn) };
+  await expect(first.commands.add("out of memory", -2n)).rejects.toMatchObject(failure);
+  await first.close();
+  await using second = await openAlone(bank, { storage });
+  expect(await second.read((state) => [...state.balances].join(" "))).toBe("out of memory,1 b,1");
+});
+
+test("a value that cannot be replicated fails only its call", async () => {
+  const values: Record<string, unknown> = { url: new URL("a:b"), function: () => 1, symbol: Symbol("a") };
+  await using replica = await openAlone({
+    initial: { list: [] as unknown[] },
+    commands: {
+      store: ({ list }, name: string) => void list.push(1, { value: values[name] }),
+      give: ({ list }, name: string) => (list.push(1), values[name]),
+      later: ({ list }) => (list.push(1), Promise.reject(new Error("late"))),
+      clone: ({ list }) => structuredClone(list),
+    },
+  });
+  const { store, give, later, clone } = replica.commands;
+  const calls = [later(), clone(), ...Object.keys(values).flatMap((name) => [store(name), give(name)])];
+  await Promise.all(calls.map((call) => expect(call).rejects.toMatchObject({ code: "proposal-rejected" })));
+  await expect(store(values["url"] as string)).rejects.toThrow(/invalid-options.*an instance of URL/);
+  expect(await replica.read(({ list }) => list)).toEqual([]);
+  expect(() => defineMachine({ initial: values, commands: {} })).toThrow("an instance of URL");
+  expect(() => defineMachine({ initial: {}, commands: { wait: async () => 1 } })).toThrow("must be a synchronous");
+});
+
+const recurse = (): number => 1 + recurse();
+
+test.each([
+  ["stack", recurse, "call stack"],
+  ["memory", () => new ArrayBuffer(2 ** 50), "allocation failed"],
+  ["disk", () => readFileSync(import.meta.dirname), "EISDIR"],
+])("a failure of the %s stops the replica with its cause", async (_, fail, cause) => {
+  await using replica = await openAlone({ initial: {}, commands: { fail: () => void fail() } });
+  await expect(replica.commands.fail()).rejects.toMatchObject({ code: "machine-failed" });
+  expect((await replica.stopped)?.message).toContain(cause);
+});
+
+test.each([
+  ["lacks a command", { ...bank, commands: {} }, "the log has the command add"],
+  ["has another initial state", { ...bank, initial: { ...bank.initial, more: 1 } }, "initial state"],
+])("a replica that %s of its log stops", async (_, changed, cause) => {
+  const storage = createMemoryDisk();
+  await using first = await openAlone(bank, { storage });
+  await first.commands.add("a");
+  await first.close();
+  await using second = await openAlone(changed, { storage });
+  expect((await second.stopped)?.message).toContain(cause);
+});
+
+test("a snapshot keeps the state, and the results of requests with an id", async () => {
+  const storage: Disk = createMemoryDisk();
+  const idOf = (sequence: number) => ({ request: { client: 7n, sequence } });
+  await using first = await openAlone(bank, { storage, snapshotEntries: 4 });
+  await first.commands.close(new Date(1));
+  await first.withOptions(idOf(1)).add("a", 2n ** 70n);
+  await expect(first.withOptions(idOf(2)).add("b", -1n)).rejects.toThrow("add failed: b is overdrawn");
+  while (first.status().counts.snapshots < 3) await first.commands.add("c");
+  const state = await first.read((all) => all);
+  await first.close();
+  await using second = await openAlone(bank, { storage });
+  expect(await second.withOptions(idOf(1)).add("a", 2n ** 70n)).toBe(2n ** 70n);
+  await expect(second.withOptions(idOf(2)).add("b", -1n)).rejects.toThrow("add failed: b is overdrawn");
+  expect(await second.read((all) => all)).toEqual(state);
+});
+
+test.each([zab, paxos, slotPaxos])("calls that a change of the leader loses are applied once: %o", async (protocol) => {
+  const network = createMemoryNetwork();
+  const open = (id: number) =>
+    openAlone(bank, { id, members: [1, 2, 3], transport: network.transport, protocol: protocol(), tickMs: 2 });
+  const replicas = await Promise.all([1, 2, 3].map(open));
+  await Promise.all(replicas.map(({ commands }) => commands.add("a")));
+  const leader = replicas.find((one) => one.status().role === "leading") ?? expect.unreachable();
+  const others = replicas.filter((one) => one !== leader);
+  for (const other of others) network.cut(leader.status().id, other.status().id);
+  const calls = replicas.map(({ commands }) => commands.add("a"));
+  await others[0]?.commands.add("a");
+  for (const other of others) network.mend(leader.status().id, other.status().id);
+  await Promise.all(calls);
+  expect(await leader.read((state) => state.balances.get("a"))).toBe(7n);
+  for (const replica of replicas) await replica.close();
+});
+
+test("the simulator accepts a deterministic machine, and checks its invariant", async () => {
+  const run = async (limit: bigint): Promise<string | undefined> => {
+    const workload = createTypedWorkload(bank, {
+      call: (chance) => ["add", String(chance.nextBelow(3)), BigInt(chance.nextBelow(9) - 3)],
+      invariant: ({ balances }) => balances.forEach((sum) => expect(sum >= 0n && sum < limit, "range").toBe(true)),
+    });
+    return (await simulateStack({ seed: 2, workload, durationMs: 1000 })).violation;
+  };
+  expect(await run(1_000_000n)).toBeUndefined();
+  expect(await run(3n)).toContain("range");
+});
+
+test.each([
+  ["Date.now", () => Date.now()],
+  ["new Date()", () => new Date().getFullYear()],
+  ["performance.now", () => performance.now()],
+  ["Math.random", () => Math.random()],
+  ["crypto.randomUUID", () => crypto.randomUUID()],
+])("the simulator finds a command that calls %s, even if the result is the same", async (name, source) => {
+  const { now } = Date;
+  const machine = defineMachine({ initial: {}, commands: { peek: () => source() !== undefined } });
+  const workload = createTypedWorkload(machine, { call: () => ["peek"] });
+  expect((await simulateStack({ seed: 2, workload })).violation).toContain(`the command peek calls ${name}`);
+  expect(Date.now).toBe(now);
+});
