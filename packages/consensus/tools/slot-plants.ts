@@ -104,7 +104,7 @@ export const slotPlants: readonly SlotPlant[] = [
       [
         core,
         "return onPreempted(state, message);",
-        'if (role.kind === "leading") for (const slot of [...role.pending.keys()]) onAccepted(state, role, from, { kind: "accepted", ballot: role.ballot, first: slot, last: slot }); return;',
+        'if (role.kind === "leading") for (const slot of role.pending.values().map(({ entry }) => entry.zxid)) onAccepted(state, role, from, { kind: "accepted", ballot: role.ballot, first: slot, last: slot }); return;',
       ],
     ],
   },

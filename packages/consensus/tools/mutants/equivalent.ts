@@ -45,7 +45,7 @@ export const equivalents: readonly Equivalent[] = [
   },
   {
     file: "slot-paxos/accept.ts",
-    line: "for (let slot = announced + 1n; slot <= committed; slot += 1n) leading.pending.delete(slot);",
+    line: "for (let slot = announced + 1n; slot <= committed; slot += 1n) leading.pending.delete(Number(slot));",
     original: "announced + 1n",
     replacement: "announced - 1n",
     reason: "no slot up to there is pending",

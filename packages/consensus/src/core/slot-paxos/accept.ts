@@ -24,7 +24,7 @@ type Of<Kind> = Extract<SlotMessage, { readonly kind: Kind }>;
 export function proposeEntry(state: SlotState, leading: Leading, entry: Entry): void {
   if (state.log.get(entry.zxid)?.chosen !== true) state.log.accept(leading.ballot, entry);
   leading.last = entry.zxid;
-  leading.pending.set(entry.zxid, { entry, acceptedBy: new Set(), round: leading.round });
+  leading.pending.set(Number(entry.zxid), { entry, acceptedBy: new Set(), round: leading.round });
   if (entry.configuration !== undefined) leading.changeSlot = entry.zxid;
   for (const voter of electorateOf(state).voters) sendAccept(state, leading, voter, entry);
 }
@@ -58,8 +58,8 @@ export function onAccept(state: SlotState, following: Following, { ballot, commi
   if (!isTrusted(state)) return;
   promise(state, ballot);
   if (acceptEntry(state, ballot, entry)) {
-    if (state.due.ballot !== ballot) state.due = { ballot, slots: new Set() };
-    state.due.slots.add(entry.zxid);
+    if (state.due.ballot !== ballot) state.due = { ballot, slots: [] };
+    state.due.slots.push(entry.zxid);
   }
   onChosen(state, following, committed);
 }
@@ -86,15 +86,16 @@ function conflict(state: SlotState, slot: Zxid): void {
 /** Acknowledges the accepted slots to the leader, in as few ranges as possible, once the disk holds all of them. */
 export function sendDue(state: SlotState): void {
   const { ballot, slots } = state.due;
-  state.due = { ballot, slots: new Set() };
+  if (slots.length === 0) return;
+  state.due = { ballot, slots: [] };
   let first: Zxid | undefined;
   let last = 0n;
   const sendRange = (): void => {
     if (first === undefined) return;
     sendAny(state, memberOf(ballot), { kind: "accepted", ballot, first, last }, state.out.lastToken);
   };
-  for (const slot of [...slots].toSorted((left, right) => Number(left - right))) {
-    if (first === undefined || slot !== last + 1n) {
+  for (const slot of slots.toSorted((left, right) => (left < right ? -1 : 1))) {
+    if (first === undefined || slot > last + 1n) {
       sendRange();
       first = slot;
     }
@@ -108,7 +109,7 @@ export function onAccepted(state: SlotState, leading: Leading, from: NodeId, mes
   // Ignore slots that this leader has not proposed, even if a faulty peer reports them.
   const last = earlierOf(message.last, leading.last);
   for (let slot = laterOf(message.first, state.log.committed); slot <= last; slot += 1n) {
-    count(state, leading, leading.pending.get(slot), from);
+    count(state, leading, leading.pending.get(Number(slot)), from);
   }
 }
 
@@ -119,7 +120,7 @@ export function acceptOwn(state: SlotState, leading: Leading): void {
     const record = state.log.get(slot);
     if (record !== undefined && record.token > state.durableToken) return;
     leading.ownEnd = slot;
-    count(state, leading, leading.pending.get(slot), state.id);
+    count(state, leading, leading.pending.get(Number(slot)), state.id);
   }
 }
 
@@ -128,7 +129,7 @@ function count(state: SlotState, leading: Leading, pending: Pending | undefined,
   if (pending === undefined) return;
   pending.acceptedBy.add(from);
   if (!electorateOf(state).quorum.isQuorum(pending.acceptedBy)) return;
-  leading.pending.delete(pending.entry.zxid);
+  leading.pending.delete(Number(pending.entry.zxid));
   if (!state.log.learn(pending.entry)) conflict(state, pending.entry.zxid);
 }
 
@@ -140,7 +141,7 @@ export function advanceLeading(state: SlotState, leading: Leading): void {
   if (committed === announced) return;
   leading.announced = committed;
   // Slots that this replica learned as chosen were not counted, and may still be pending.
-  for (let slot = announced + 1n; slot <= committed; slot += 1n) leading.pending.delete(slot);
+  for (let slot = announced + 1n; slot <= committed; slot += 1n) leading.pending.delete(Number(slot));
   const { voters } = electorateOf(state);
   for (const to of state.links.keys()) {
     if (leading.peers.get(to)?.trusted !== false && voters.has(to)) {

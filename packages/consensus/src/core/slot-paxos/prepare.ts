@@ -1,10 +1,10 @@
-import { ChurningMap } from "@tutti/stdx";
 import { chosenBallot, type AcceptedEntry } from "../accepted-entry.ts";
 import type { LinkId } from "../effects.ts";
 import type { Entry, NodeId } from "../entry.ts";
 import { unnamedClient } from "../entry.ts";
 import { nextBallot } from "../paxos/ballot-number.ts";
 import { laterOf, type Zxid } from "../zxid.ts";
+import { SequenceMap } from "../sequence-map.ts";
 import { UnappliedRequests } from "../unapplied-requests.ts";
 import { proposeEntry } from "./accept.ts";
 import { askFor } from "./catch-up.ts";
@@ -40,7 +40,7 @@ export function createLeading(state: SlotState): Leading {
     promiseToken,
     promises: new Map(),
     peers: new Map(),
-    pending: new ChurningMap(),
+    pending: new SequenceMap(),
     last: state.log.committed,
     ownEnd: state.log.committed,
     announced: state.log.committed,

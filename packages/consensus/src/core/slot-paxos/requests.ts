@@ -60,8 +60,8 @@ export function onForward(state: SlotState, leading: Leading, from: NodeId, mess
  * leader's own slots are in flight.
  */
 function proposeQueued(state: SlotState, leading: Leading): void {
-  if (state.applied < leading.barrier) return;
   const { queue } = leading;
+  if (queue.length === 0 || state.applied < leading.barrier) return;
   const { outstandingEntriesMax, outstandingBytesMax } = state.options;
   let taken = 0;
   for (const queued of queue) {
@@ -81,10 +81,13 @@ function propose(state: SlotState, leading: Leading, queued: QueuedRequest): voi
   const prepared = state.hooks.prepare(queued.request, zxid, membershipView(state, leading), leading.ballot);
   if (prepared.kind === "known") return answer(state, queued, state.applied);
   const { kind, payload } = prepared;
-  const change = "configuration" in prepared ? { configuration: prepared.configuration } : {};
-  const entry: Entry = { zxid, kind, client, sequence, payload, ...change };
+  const entry: Entry = { zxid, kind, client, sequence, payload };
   leading.unapplied.add(entry, zxid);
-  proposeEntry(state, leading, entry);
+  proposeEntry(
+    state,
+    leading,
+    "configuration" in prepared ? { ...entry, configuration: prepared.configuration } : entry,
+  );
 }
 
 /**

@@ -126,7 +126,7 @@ function createState({ id, members, recovered, hooks, slotPaxos }: SlotPaxosCore
     delivered: position,
     applied: position,
     restore: undefined,
-    due: { ballot: 0, slots: new Set() },
+    due: { ballot: 0, slots: [] },
     asking: undefined,
     committedAtLead: 0n,
   };
@@ -255,8 +255,9 @@ function dispatch(state: SlotState, input: Input<ReplicaMessage>): void {
       if (input.snapshot.position > state.log.snapshot.position) state.log.saveSnapshot(input.snapshot);
       return;
     case "propose": {
-      const { proposal, kind: _kind, ...made } = input;
-      return state.proposals.add(proposal, made);
+      const { proposal, client, sequence, payload, members } = input;
+      const made = { client, sequence, payload };
+      return state.proposals.add(proposal, members === undefined ? made : { ...made, members });
     }
     case "submit":
       return state.proposals.addUnnamed(input.payload);
