@@ -170,7 +170,8 @@ test("an abort calls the listeners in order, except those that are removed befor
   const controller = new AbortController();
   const calls: string[] = [];
   const removed = (): void => void calls.push("removed");
-  onAbort(controller.signal, () => void (calls.push("first"), offAbort(controller.signal, removed)));
+  onAbort(controller.signal, () => void calls.push("first"));
+  onAbort(controller.signal, () => offAbort(controller.signal, removed));
   onAbort(controller.signal, removed);
   onAbort(controller.signal, () => void calls.push("last"));
   controller.abort();

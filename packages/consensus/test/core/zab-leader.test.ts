@@ -401,7 +401,7 @@ describe("a leader that is not established", () => {
 describe("a leader and changes of members", () => {
   const wanted = { voters: [1, 2, 3], observers: [4] };
 
-  test("rejects another change before the first entry is committed, and then holds it until the second is", () => {
+  test("accepts another change only when both entries of the current one are committed", () => {
     const rig = leader();
     const kinds = (): unknown => rig.take("proposal", 1).map(({ entry }) => entry.kind);
     rig.propose("", { voters: [3, 1], observers: [] });
@@ -409,8 +409,9 @@ describe("a leader and changes of members", () => {
     expect(kinds()).toEqual(["config", "reject"]);
     for (const learner of [1, 2]) rig.say(learner, { kind: "ack", zxid: zxid("1:2") });
     rig.propose("", wanted);
-    expect(kinds()).toEqual(["config"]);
-    rig.say(1, { kind: "ack", zxid: zxid("1:3") });
+    expect(kinds()).toEqual(["config", "reject"]);
+    rig.say(1, { kind: "ack", zxid: zxid("1:4") });
+    rig.propose("", wanted);
     expect(kinds()).toEqual(["config"]);
   });
 
