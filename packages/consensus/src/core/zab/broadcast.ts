@@ -100,12 +100,14 @@ function proposeQueued(state: ZabState, leading: Leading): void {
 }
 
 /**
- * True from the commit of a change of members until the leader has applied all of it. A client may have the response
- * already, so its next change must wait for the end instead of being rejected.
+ * True from the commit of a transaction that changes the members until the leader has applied the whole change. Its client
+ * may have the response already, so that client's next change must wait instead of being rejected.
  */
-function isChangeEnding({ log: { configuration, previousConfiguration }, committed, applied }: ZabState): boolean {
+function isChangeEnding({ log: mirror, committed, applied }: ZabState): boolean {
+  const { configuration, previousConfiguration } = mirror;
   if (configuration.position <= applied) return false;
-  return configuration.position <= committed || previousConfiguration?.outgoing !== undefined;
+  const { position } = previousConfiguration?.outgoing === undefined ? configuration : previousConfiguration;
+  return position <= committed && mirror.range(position - 1n, position)[0]?.kind === "txn";
 }
 
 function isPresent(leading: Leading, { node, session, link }: RequestOrigin): boolean {
