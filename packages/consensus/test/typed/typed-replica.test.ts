@@ -53,7 +53,7 @@ test("a command that throws changes nothing, and stops no replica, also after a 
   const storage = createMemoryDisk();
   await using first = await openAlone(bank, { storage });
   for (const name of ["out of memory", "b"]) await first.commands.add(name);
-  const failure = { code: "proposal-rejected", maybeApplied: false, cause: expect.any(Overdrawn) };
+  const failure = { code: "proposal-rejected", maybeApplied: false, cause: expect.any(Overdrawn) as unknown };
   await expect(first.commands.add("out of memory", -2n)).rejects.toMatchObject(failure);
   await first.close();
   await using second = await openAlone(bank, { storage });
