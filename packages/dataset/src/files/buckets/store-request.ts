@@ -1,5 +1,5 @@
 import { throwIfAborted } from "../../base/aborted.ts";
-import { askService, type RetryOptions } from "../http/ask-service.ts";
+import { askService, type ServiceRetries } from "../http/ask-service.ts";
 import { bodyOf, type HttpAnswer, type HttpStream } from "../http/http-client.ts";
 import { unreachable } from "../unreachable.ts";
 
@@ -16,7 +16,7 @@ export interface StoreRequest {
 }
 
 /** One request to a service. */
-export interface Exchange extends Pick<RetryOptions, "review"> {
+export interface Exchange extends Pick<ServiceRetries, "review"> {
   /** The object with its scheme, for messages. */
   readonly url: string;
   /** Any address of the store. */

@@ -14,7 +14,7 @@ export const briefRetries: RetryPolicy & { readonly attemptsMax: number } = {
 const patienceMs = 30_000;
 const knownOriginsMax = 1000;
 
-export interface RetryOptions {
+export interface ServiceRetries {
   /** Ends the retries. */
   readonly signal?: AbortSignal | undefined;
   /** Attempts after 408, 5xx or a network error, whether the service has responded or not. Default: 5. */
@@ -25,7 +25,7 @@ export interface RetryOptions {
   readonly review?: (response: HttpAnswer) => "at once" | "later" | undefined;
 }
 
-export interface ServiceRequest extends RetryOptions {
+export interface ServiceRequest extends ServiceRetries {
   /** Any address of the service. */
   readonly address: string | URL;
   /** Sends one attempt. A `DatasetError` ends the request. */
@@ -94,7 +94,7 @@ function causeOf(thrown: unknown): FailureCause {
 /** Returns a function that waits for the next attempt. It returns false if there is none. */
 function createWaits(
   origin: string,
-  { signal, reconnectMs, attemptsMin = briefRetries.attemptsMax }: RetryOptions,
+  { signal, reconnectMs, attemptsMin = briefRetries.attemptsMax }: ServiceRetries,
 ): (cause: FailureCause) => Promise<boolean> {
   if (reconnectMs !== undefined)
     return createBackoff({ timeoutMs: reconnectMs, firstDelayMs: 100, delayMsMax: 2000 }, { signal }).wait;

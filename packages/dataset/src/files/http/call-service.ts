@@ -1,13 +1,19 @@
 import { linkSignals } from "@tutti/stdx";
 import { reportingAbort, throwIfAborted } from "../../base/aborted.ts";
-import { askService, type RetryOptions } from "./ask-service.ts";
+import { askService, type ServiceRetries } from "./ask-service.ts";
 import { bodyOf, fetchHttp } from "./http-client.ts";
 
 /**
  * A request to a service whose address the program has passed.
  * @internal
  */
-export interface ServiceCall extends Pick<RetryOptions, "signal" | "attemptsMin" | "reconnectMs"> {
+export interface ServiceCall {
+  /** Ends the request and its retries. */
+  readonly signal?: AbortSignal | undefined;
+  /** Attempts that the service gets even if it has never responded. Default: 5. */
+  readonly attemptsMin?: number;
+  /** The user's own time for all retries, which replaces the other rules. */
+  readonly reconnectMs?: number;
   /** The headers. */
   readonly headers: Readonly<Record<string, string>>;
   /** undefined: the request is a GET. */
@@ -31,7 +37,7 @@ export async function callService(
     const linked = linkSignals([signal, AbortSignal.timeout(responseMsMax)]);
     return await fetchHttp(url, { ...call, signal: linked.signal }).finally(linked[Symbol.dispose]);
   };
-  const review: RetryOptions["review"] = ({ status }) => (status === 501 ? "later" : undefined);
+  const review: ServiceRetries["review"] = ({ status }) => (status === 501 ? "later" : undefined);
   const { status, body } = await reportingAbort(() => askService({ ...call, address: url, send, review }), signal);
   if (status >= 300) throwIfAborted(signal);
   return { status, body: await bodyOf(body) };
