@@ -1,3 +1,4 @@
+import { isMainThread } from "node:worker_threads";
 import { throwIfAborted } from "../../base/aborted.ts";
 import { askService, type ServiceRetries } from "../http/ask-service.ts";
 import { bodyOf, type HttpAnswer, type HttpStream } from "../http/http-client.ts";
@@ -62,6 +63,8 @@ async function openRetrying(request: StoreRequest, exchange: Exchange, hasLogin:
   return await askService({
     ...exchange,
     signal,
+    // Threads run tasks, whose driver has listed the files or prepared the output.
+    hasResponded: !isMainThread,
     isStreamed: headers?.["range"] !== undefined,
     // The outcome of a change must be known.
     send: () => exchange.send(hasLogin, isChange ? undefined : signal),

@@ -19,6 +19,8 @@ export interface ServiceRetries {
   readonly signal?: AbortSignal | undefined;
   /** Attempts after 408, 5xx or a network error, whether the service has responded or not. Default: 5. */
   readonly attemptsMin?: number;
+  /** True if the service has responded to another thread or process. Default: false. */
+  readonly hasResponded?: boolean;
   /** The user's own time for all retries, which replaces the other rules. */
   readonly reconnectMs?: number;
   /** Decides when to repeat an attempt whose response is read whole. undefined: its status decides. */
@@ -94,7 +96,7 @@ function causeOf(thrown: unknown): FailureCause {
 /** Returns a function that waits for the next attempt. It returns false if there is none. */
 function createWaits(
   origin: string,
-  { signal, reconnectMs, attemptsMin = briefRetries.attemptsMax }: ServiceRetries,
+  { signal, reconnectMs, hasResponded = false, attemptsMin = briefRetries.attemptsMax }: ServiceRetries,
 ): (cause: FailureCause) => Promise<boolean> {
   if (reconnectMs !== undefined)
     return createBackoff({ timeoutMs: reconnectMs, firstDelayMs: 100, delayMsMax: 2000 }, { signal }).wait;
@@ -110,7 +112,10 @@ function createWaits(
     failureCount += 1;
     endMs = Math.min(endMs, performance.now() + patienceMs);
     const isPatient =
-      cause !== "setting" && knownOrigins.has(origin) && shared?.isOver !== true && shared?.signal.aborted !== true;
+      cause !== "setting" &&
+      (hasResponded || knownOrigins.has(origin)) &&
+      shared?.isOver !== true &&
+      shared?.signal.aborted !== true;
     if (
       failureCount < (cause === "reset" ? briefRetries.attemptsMax : attemptsMin) ||
       (isPatient && performance.now() < endMs)

@@ -276,9 +276,10 @@ test("a removal whose response is lost does not take the claim of the next write
   expect(String(store.objects.get(claim)?.body)).toBe("of the next writer");
 });
 
-test("a store that has responded gets more than five attempts", async () => {
+test("a store that has responded gets more than five attempts, also from the first task of a thread", async () => {
+  await using threaded = createContext({ threads: 1 });
   let failureCount = 0;
-  store.fail = (request) => (isCopy(request) && (failureCount += 1) <= 5 ? 500 : undefined);
-  await tutti.rangeFrame(3).write.csv("s3://lake/out");
-  expect(await tutti.read.csv("s3://lake/out").count()).toBe(3);
+  store.fail = ({ key }) => (key.includes("_attempt") && (failureCount += 1) <= 5 ? 0 : undefined);
+  await threaded.range(0, 3, { partitionCount: 1 }).saveAsTextFile("s3://lake/out");
+  expect(await tutti.textFile("s3://lake/out").count()).toBe(3);
 });

@@ -23,7 +23,7 @@ export interface ObjectServer {
   readonly address: string;
   /** Objects by bucket and key, such as `lake/out/part-00000`. */
   readonly objects: Map<string, StoredObject>;
-  /** Returns the status of a request that should fail, and optionally the error code for its body. undefined: it is answered. */
+  /** Returns the status of a request that should fail, and optionally the error code for its body. 0: the connection breaks. undefined: it is answered. */
   fail: (request: ObjectRequest) => number | readonly [status: number, code: string] | undefined;
   /** The parts of the multipart uploads that are neither completed nor aborted, by key. */
   readonly uploads: Map<string, Buffer[]>;
@@ -76,6 +76,7 @@ export async function serveObjects(): Promise<ObjectServer> {
     const query = url.searchParams;
     store.traffic.requestCount += 1;
     const status = store.fail({ method, key, query, headers });
+    if (status === 0) return void request.socket.destroy();
     if (typeof status === "number") return void response.writeHead(status).end();
     if (status !== undefined) return void response.writeHead(status[0]).end(`<Error><Code>${status[1]}</Code></Error>`);
     if (query.has("uploads") || query.has("uploadId")) {
