@@ -1,12 +1,11 @@
 // Upgrades ensembles of 0.1.2 and of the last release to today's tarballs, one server at a time under load. A release runs from its
 // sources in the history: npm run test:interop -- upgrade [--only coord,topics]
 import assert from "node:assert/strict";
-import { mkdirSync, realpathSync, symlinkSync } from "node:fs";
 import path from "node:path";
 import { parseArgs } from "node:util";
 import { chooseNames, createTally, eventually } from "@tutti/testkit";
 import { createProject } from "../installed/project.ts";
-import { releaseTree } from "../installed/release-tree.ts";
+import { releaseSources } from "../installed/release-tree.ts";
 import { releases } from "../installed/releases.ts";
 import { tarballs } from "../installed/tarballs.ts";
 import { type ServerKind, serverKinds, ServerProcesses } from "./server-processes.ts";
@@ -15,26 +14,13 @@ import { SteadyLoad } from "./steady-load.ts";
 const { values } = parseArgs({ options: { only: { type: "string" } } });
 const installed = createProject(tarballs().filter((file) => /consensus|coord|topics/.test(path.basename(file))));
 
-/** Returns a folder in which the servers of a release run from their sources. */
-function installRelease(release: string): string {
-  const { folder } = releaseTree(release);
-  mkdirSync(path.join(folder, "node_modules/@tutti"), { recursive: true });
-  for (const name of ["stdx", "link", "lz4", "consensus", ...serverKinds])
-    symlinkSync(path.join(folder, "packages", name), path.join(folder, "node_modules/@tutti", name));
-  symlinkSync(
-    realpathSync(path.join(installed.folder, "node_modules/eventemitter3")),
-    path.join(folder, "node_modules/eventemitter3"),
-  );
-  return folder;
-}
-
 /** With equal logs the highest id leads, so the two orders upgrade the first leader last and first. */
 async function upgrade(
   servers: ServerProcesses,
   { release, order }: { readonly release: string; readonly order: readonly [number, number, number] },
 ): Promise<void> {
   const [first, second, last] = order;
-  const folder = installRelease(release);
+  const folder = releaseSources(release);
   const lacksHistories = release === "0.1.2";
   const { kind } = servers;
   const old = ["--conditions=@tutti/source", path.join(folder, "packages", kind, "src/cli/main.ts")];

@@ -1,3 +1,4 @@
+import { globSync, mkdirSync, realpathSync, symlinkSync } from "node:fs";
 import path from "node:path";
 import { root } from "../release/published-packages.mjs";
 import { createProject, type Project } from "./project.ts";
@@ -17,4 +18,16 @@ export function releaseTree(release: string): Project {
   ]);
   tree.run(["tar", "-xf", "tree.tar"]);
   return tree;
+}
+
+/** Returns a folder in which a release runs from its sources, with the other packages of this checkout. It needs `--conditions=@tutti/source`. */
+export function releaseSources(release: string): string {
+  const { folder } = releaseTree(release);
+  for (const name of globSync("packages/*/node_modules/{[!@.]*,@*/*}", { cwd: root })) {
+    const target = realpathSync(path.join(root, name));
+    const link = path.join(folder, name);
+    mkdirSync(path.dirname(link), { recursive: true });
+    symlinkSync(name.includes("@tutti") ? path.join(folder, path.relative(root, target)) : target, link);
+  }
+  return folder;
 }

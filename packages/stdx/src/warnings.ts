@@ -12,6 +12,7 @@ export const warningCodes = [
   "TUTTI_NOT_CONVERGED",
   "TUTTI_PORTABILITY",
   "TUTTI_PERFORMANCE",
+  "TUTTI_COPIED_ROWS",
   "TUTTI_OPERATION",
 ] as const;
 

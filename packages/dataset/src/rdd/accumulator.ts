@@ -1,5 +1,5 @@
 import { AsyncLocalStorage } from "node:async_hooks";
-import type { TaskNote } from "@tutti/runtime";
+import { declareReading, onlyReads, type TaskNote } from "@tutti/runtime";
 
 /**
  * A value that tasks add to and the program reads. Functions can capture it and call `add` on any executor.
@@ -36,7 +36,7 @@ export function createAccumulator<T>(id: string, states: Map<string, Accumulator
   if (state === undefined) throw new RangeError(`unknown accumulator ${id}`);
   const { merge } = state;
   const value = (): T => state.total as T;
-  return {
+  const accumulator: Accumulator<T> = {
     add(value) {
       const store = (globalThis as Record<symbol, unknown>)[Symbol.for("tutti.dataset.accumulators")];
       const totals = (store as AsyncLocalStorage<Totals> | undefined)?.getStore();
@@ -46,6 +46,9 @@ export function createAccumulator<T>(id: string, states: Map<string, Accumulator
     value,
     get: value,
   };
+  // A list could keep rows, but a number cannot.
+  if (/^(?:number|bigint)$/.test(typeof state.total) && onlyReads(merge)) declareReading(accumulator.add);
+  return accumulator;
 }
 
 /** Runs a task and records its additions. */

@@ -1,3 +1,4 @@
+import { declareReading } from "@tutti/runtime";
 import { assert, createPrng, mixSeed } from "@tutti/stdx";
 import { runChanging } from "../base/run-changing.ts";
 import { checkCount, checkFunction, checkPlainData, checkSeed } from "../base/check-argument.ts";
@@ -24,6 +25,8 @@ import { cleanUp } from "../files/publish/clean-up.ts";
 type Call = (...args: unknown[]) => unknown;
 
 const { asPair, hasKey } = pairChecks();
+
+for (const fn of [addToSketch, canonicalKey, compareKeys, jsonOf]) declareReading(fn);
 
 interface Aggregation {
   readonly add: Call;
@@ -117,10 +120,11 @@ export class ActionsHandle extends PairTransformationsHandle {
     const choose = (drawn: (readonly [draw: number, element: unknown])[]): typeof drawn =>
       drawn.sort(([left], [right]) => left - right).slice(0, count);
     // Each element gets a random number, and the smallest numbers win. So a partition sends at most `count` elements.
-    const drawing = this.element("mapPartitions", (elements: readonly unknown[], index: number) => {
+    const draw = declareReading((elements: readonly unknown[], index: number) => {
       const prng = createPrng(mixSeed(seed, index));
       return choose(elements.map((element) => [prng.nextUnit(), element]));
     });
+    const drawing = this.element("mapPartitions", draw);
     const drawn = (await drawing.collect(checkActionOptions("takeSample", options))) as (readonly [number, unknown])[];
     return choose(drawn).map(([, element]) => element);
   }
@@ -260,7 +264,7 @@ export class ActionsHandle extends PairTransformationsHandle {
       return counts;
     };
     const merge = (left: number[], right: number[]): number[] => left.map((count, bin) => count + (right[bin] ?? 0));
-    const counts = await this.aggregate(zero, { add: add as Call, merge: merge as Call }, options);
+    const counts = await this.aggregate(zero, { add: declareReading(add) as Call, merge: merge as Call }, options);
     return { bounds, counts: counts as number[] };
   }
 

@@ -1,4 +1,4 @@
-import { copyRows, onlyReads, type TaskContext, type TaskOutput } from "@tutti/runtime";
+import { copyRows, type TaskContext, type TaskOutput } from "@tutti/runtime";
 import type { StageProgram } from "./program.ts";
 import { branchOfTask } from "./stage-access.ts";
 
@@ -13,11 +13,10 @@ export async function withOwnRows(
   if (context.memory !== undefined || context.inputs.length === 0) return await run(context);
   // The function of an operator only creates the code that gets the rows.
   const hasOperator = branchOfTask(context).steps.some(({ kind }) => kind === "operate");
-  if (hasOperator || !context.closures.every(onlyReads)) return await run(withCopiedInputs(context));
+  const { copies = "inputs" } = context.args as StageProgram;
+  if (hasOperator || copies === "inputs") return await run(withCopiedInputs(context));
   const output = await run(context);
-  const { sink, readsStages = true } = context.args as StageProgram;
-  // The program may get its own objects back, but a function that merges results on the driver may not.
-  if (sink.kind !== "reduce" && !(sink.kind === "collect" && readsStages)) return output;
+  if (copies === "nothing") return output;
   return { ...output, slices: output.slices.map((rows) => ([] as unknown[]).concat(...copyRows(rows))) };
 }
 

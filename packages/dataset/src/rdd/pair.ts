@@ -1,3 +1,4 @@
+import { declareReading } from "@tutti/runtime";
 import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import { shorten } from "../base/shorten.ts";
@@ -51,7 +52,9 @@ export function pairChecks(): { readonly asPair: typeof asPair; readonly hasKey:
   registerPairChecks();
   const { find } = checks;
   return {
-    asPair: (element) => (Array.isArray(element) ? (element as unknown as Pair) : find().asPair(element)),
-    hasKey: (element) => Array.isArray(element) || find().hasKey(element),
+    asPair: declareReading((element) =>
+      Array.isArray(element) ? (element as unknown as Pair) : find().asPair(element),
+    ),
+    hasKey: declareReading((element) => Array.isArray(element) || find().hasKey(element)),
   };
 }

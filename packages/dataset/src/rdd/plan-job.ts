@@ -167,7 +167,6 @@ class Planner {
       })),
       sink: end.sink,
       readOnlyInputs: stage.readOnlyInputs,
-      readsStages: stage.inputs.some((input) => "from" in input),
     };
     const { rowsWanted, module } = this.#options;
     const id = this.stages.length;

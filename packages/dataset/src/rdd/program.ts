@@ -12,8 +12,8 @@ export interface StageProgram {
   readonly sink: Sink;
   /** Inputs whose rows no function changes, so that tasks in process need no copies. */
   readonly readOnlyInputs?: readonly number[];
-  /** False if all inputs are rows that the program has passed. */
-  readonly readsStages?: boolean;
+  /** The rows that a task in process copies. Default: `inputs`. */
+  readonly copies?: "inputs" | "result" | "nothing";
 }
 
 /** Reads a source and runs steps, for some partitions of a stage. */

@@ -16,11 +16,15 @@ import type { Struct } from "../frame/columns/schema.ts";
 import { addNotes, type AccumulatorState } from "./accumulator.ts";
 import type { ActionOptions } from "./actions.ts";
 import { sourcesOf, summarizeLineage, type Lineage, type SourceNode } from "./lineage.ts";
+import { planCopies } from "./plan-copies.ts";
 import { planJob, type ActionSink, type PlanOptions } from "./plan-job.ts";
 import type { Rdd } from "./rdd.ts";
 
 /** The part of an executor that runs jobs. */
-export type JobRunner = Pick<Executor, "run" | "release" | "slotCount" | "isRemote" | "isDetached" | "events">;
+export type JobRunner = Pick<
+  Executor,
+  "run" | "release" | "slotCount" | "isRemote" | "isDetached" | "sharesRows" | "events"
+>;
 
 /** The parts of the context that RDDs use. */
 export interface RddHost {
@@ -141,7 +145,11 @@ export class RddHandle {
       if (!plan.splits.has(source)) parent.reads?.inherit(source.persisted.reads, { isCached: true });
       else if (keeps.size > 0) source.persisted.reads = reads;
     }
-    const result = await executor.run({ ...graph, label }, { signal: parent.signal, timeoutMs: options?.timeoutMs });
+    const stages = executor.sharesRows === true ? planCopies(graph.stages) : graph.stages;
+    const result = await executor.run(
+      { ...graph, stages, label },
+      { signal: parent.signal, timeoutMs: options?.timeoutMs },
+    );
     try {
       raiseWarningNotes(result.notes);
     } catch (thrown) {

@@ -1,4 +1,4 @@
-import { onlyReads } from "@tutti/runtime";
+import { declareReading, onlyReads } from "@tutti/runtime";
 import { checkFraction, checkFunction, checkPartitionCount, checkSeed } from "../base/check-argument.ts";
 import { checkRdd } from "./rdd-handle.ts";
 import { DatasetError } from "../base/dataset-error.ts";
@@ -198,6 +198,8 @@ export class TransformationsHandle extends RddHandle {
       for (const value of right) left.push(value);
       return left;
     };
+    // They change only the lists of `create`.
+    for (const fn of [mergeValue, mergeCombiners]) declareReading(fn);
     const node = { kind: "combineByKey", input: this.lineage, create, mergeValue, mergeCombiners } as const;
     return this.derive({ ...node, mapSide: false, partitionCount });
   }

@@ -104,3 +104,23 @@ test("in process, functions that only read see the objects of the program", asyn
       .count(),
   ).toBe(4);
 });
+
+test("each job decides again whether a function only reads", async () => {
+  let step = (item: Item): Item => item;
+  const given = items();
+  const rdd = contexts[0]!.parallelize(given).map((item) => step(item));
+  expect(await rdd.coalesce(1).first()).toBe(given[0]);
+  step = change;
+  await rdd.count();
+  expect(given).toEqual(items());
+});
+
+test("a job warns if one function compares the copies that another one causes", async () => {
+  await using tutti = createContext({ failOnWarnings: ["TUTTI_COPIED_ROWS"] });
+  const given = items();
+  const isFirst = (item: Item): boolean => item === given[0];
+  const rdd = tutti.parallelize(given);
+  await expect(rdd.filter(isFirst).map(change).count()).rejects.toThrow(/`isFirst` compares .* `change` may change/);
+  await expect(rdd.map(change).repartition(2).filter(isFirst).count()).rejects.toThrow(/`isFirst` .* `change`/);
+  expect(await rdd.filter(isFirst).repartition(2).map(change).count()).toBe(1);
+});

@@ -84,6 +84,10 @@ export function broadcast<T>(value: T): Broadcast<T> {
   return made;
 }
 
+export function isBroadcast(value: object): boolean {
+  return states.has(value);
+}
+
 /** Returns the broadcast behind a captured value. undefined: it is not a broadcast. `path` is for the error. */
 export function capturedBroadcastOf(value: object, path: () => string): CapturedBroadcast | undefined {
   const state = states.get(value);

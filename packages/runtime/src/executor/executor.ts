@@ -63,6 +63,11 @@ export interface Executor extends Submitter, AsyncDisposable {
    */
   readonly isDetached?: boolean;
   /**
+   * True if tasks run in this thread, and get the stored rows themselves.
+   * @internal
+   */
+  readonly sharesRows?: boolean;
+  /**
    * Events of jobs and calls, for progress and logs.
    * @example
    * const failures: string[] = [];

@@ -42,7 +42,7 @@ export function createInProcessExecutor(options: StateOptions = {}): Executor {
   checkLogger("createInProcessExecutor", options?.logger);
   const state = createInProcessState(threadStateOf(options ?? {}), options?.logger);
   const store = createBlockStore({ memoryBytesMax: Infinity, workBytesMax: Infinity, spillDirectory: tmpdir() });
-  return createExecutorFrom<RowBlock, AnyFunction>({
+  const executor = createExecutorFrom<RowBlock, AnyFunction>({
     slotCount: 1,
     calls: createInProcessCalls(state),
     openLane: (job) => openLane(job, store, state),
@@ -52,6 +52,7 @@ export function createInProcessExecutor(options: StateOptions = {}): Executor {
       await state.close();
     },
   });
+  return { ...executor, sharesRows: true };
 }
 
 /** Live rows need no store, because the garbage collector frees them. */

@@ -2,9 +2,8 @@ import { dirname } from "node:path";
 import type { CapturedBroadcast } from "../../broadcast/broadcast.ts";
 import { RuntimeError } from "../../runtime-error.ts";
 import type { AnyFunction } from "../../core/job.ts";
-import { FunctionReader } from "./function-reader.ts";
+import { threadReader } from "./function-reader.ts";
 import type { ClosureGraph, GraphNode, ModuleReference } from "./graph.ts";
-import { threadInspector } from "./inspector-session.ts";
 import { GraphWriter } from "./walk.ts";
 import { encodeGraph } from "./wire.ts";
 import { findExport } from "./find-export.ts";
@@ -26,9 +25,6 @@ export interface CapturedClosures {
   /** True if the functions close over nothing but imports and globals, so that another capture would be equal. */
   readonly isConstant: boolean;
 }
-
-// The first capture opens the inspector, so programs without closures never have it.
-let threadReader: FunctionReader | undefined;
 
 /**
  * Captures functions with all that they close over: variables, the objects and functions that these refer to, classes
@@ -99,7 +95,7 @@ function graphOf(functions: readonly AnyFunction[]): Written {
   for (const fn of functions) {
     if (typeof fn !== "function") throw new RuntimeError("invalid-argument", `Expected a function, got ${typeof fn}`);
   }
-  const reader = (threadReader ??= new FunctionReader(threadInspector()));
+  const reader = threadReader();
   const imports = new Map<unknown, ImportedValue>();
   const importOneOf = (values: readonly unknown[]): boolean => {
     const found = findExport(values, reader);

@@ -5,7 +5,13 @@ import { isOwnFile } from "../project/project-paths.ts";
 import { bindingsOf, type Bindings } from "./bindings.ts";
 import { analyzeFunction, type FunctionAnalysis } from "./free-variables.ts";
 import { importLoaderName, type SourcePlace } from "./graph.ts";
-import { variableIn, type FunctionInspector, type FunctionInternals, type LiveScope } from "./inspector-session.ts";
+import {
+  threadInspector,
+  variableIn,
+  type FunctionInspector,
+  type FunctionInternals,
+  type LiveScope,
+} from "./inspector-session.ts";
 import { isStandardGlobal } from "./intrinsics.ts";
 import { importedValueOf, readScript, type ImportedValue, type ScriptFacts } from "./module-imports.ts";
 import { refuse } from "./refusal.ts";
@@ -53,6 +59,13 @@ interface Script extends ScriptFacts {
 
 const noFacts: Script = { ...readScript("", "", true), source: "", places: new Map() };
 const noImports: ReadonlyMap<unknown, ImportedValue> = new Map();
+
+let ownReader: FunctionReader | undefined;
+
+/** Returns the reader of this thread. The first call opens the inspector, so programs without closures never have it. */
+export function threadReader(): FunctionReader {
+  return (ownReader ??= new FunctionReader(threadInspector()));
+}
 
 /** Reads functions, and caches facts about their files. */
 export class FunctionReader {

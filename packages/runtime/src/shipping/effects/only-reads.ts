@@ -1,0 +1,189 @@
+import { types } from "node:util";
+import { isBroadcast } from "../../broadcast/broadcast.ts";
+import type { AnyFunction } from "../../core/job.ts";
+import { threadReader } from "../closure/function-reader.ts";
+import { threadInspector, variableIn, type LiveScope } from "../closure/inspector-session.ts";
+import { intrinsicPathOf, isStandardGlobal } from "../closure/intrinsics.ts";
+import { fileOf, isOwnFile } from "../project/project-paths.ts";
+import { isReadingName } from "./builtin-names.ts";
+import { elementsOf, valuesAt, type Held } from "./path-values.ts";
+import { effectsOfText, type PathUse } from "./text-effects.ts";
+
+/** Functions of our packages that change only objects of their own, which their text does not show. */
+const declared = new WeakSet<object>();
+
+/**
+ * Declares that a function neither changes nor keeps a row, and calls no function of the user. Returns the function.
+ * @internal
+ */
+export function declareReading<F extends AnyFunction>(fn: F): F {
+  declared.add(fn);
+  return fn;
+}
+
+/**
+ * True if the text of a function shows that it changes only objects that it has created, and calls only built-in functions. Its result
+ * may contain its arguments. The answer does not depend on its variables, so a method with a built-in name is trusted.
+ * @internal
+ */
+export function onlyReads(fn: AnyFunction): boolean {
+  return new Search("change", false).inFunction({ value: fn }) === undefined;
+}
+
+/**
+ * Follows some functions, and all that they can call with the current values of their variables. Returns the name of a function with
+ * the effect. undefined: there is none.
+ *
+ * - `change`: it may change an object that it has not created. In doubt, it does.
+ * - `comparison`: it compares a part of its arguments with a captured object by identity. In doubt, it does not.
+ * @internal
+ */
+export function findEffect(
+  functions: readonly AnyFunction[],
+  effect: "change" | "comparison",
+): (() => string) | undefined {
+  const search = new Search(effect, true);
+  for (const fn of functions) {
+    const chain = search.inFunction({ value: fn });
+    if (chain !== undefined) return () => nameOf(chain);
+  }
+  return undefined;
+}
+
+/** Functions of which each uses the next one. The last one has the effect. */
+type Chain = readonly AnyFunction[];
+
+/** Reading the variables of a function takes about 100 µs. */
+const functionsMax = { change: 200, comparison: 30 } as const;
+
+/** A table with more objects is taken to be like its first ones. */
+const objectsMax = 2_000;
+
+class Search {
+  readonly #effect: "change" | "comparison";
+  readonly #readsVariables: boolean;
+  /** The result for code that cannot be followed. */
+  readonly #doubt: Chain | undefined;
+  /** Receivers with which each function was visited. */
+  readonly #visited = new Map<unknown, Set<unknown>>();
+  readonly #scanned = new Set<unknown>();
+
+  constructor(effect: "change" | "comparison", readsVariables: boolean) {
+    this.#effect = effect;
+    this.#readsVariables = readsVariables;
+    this.#doubt = effect === "change" ? [] : undefined;
+  }
+
+  inFunction({ value, holder }: Held): Chain | undefined {
+    const fn = value as AnyFunction;
+    if (declared.has(fn) || this.#visited.get(fn)?.has(holder) === true) return undefined;
+    if (types.isProxy(fn) || this.#visited.size >= functionsMax[this.#effect]) return this.#doubt;
+    if (threadReader().isBuiltin(fn)) return this.#inBuiltin(fn, holder);
+    const text = Function.prototype.toString.call(fn);
+    const { mayChange, uses } = effectsOfText(text);
+    const usesThis = uses.some(({ path }) => path.root === "this");
+    if (!usesThis && this.#visited.has(fn)) return undefined;
+    this.#visited.set(fn, (this.#visited.get(fn) ?? new Set()).add(holder));
+    if (mayChange && this.#effect === "change") return [fn];
+    const scopes = this.#readsVariables && uses.length > 0 ? threadInspector()?.internalsOf(fn).scopes : undefined;
+    const isClass = /^class\b/.test(text);
+    const base: unknown = Object.getPrototypeOf(fn);
+    const rest =
+      firstOf(uses, (use) => this.#inUse(use, rootOf(use.path.root, scopes, isClass ? undefined : holder))) ??
+      (isClass && base !== Function.prototype ? this.inFunction({ value: base }) : undefined);
+    return rest && [fn, ...rest];
+  }
+
+  #inBuiltin(fn: AnyFunction, holder: unknown): Chain | undefined {
+    if (fn.name.startsWith("bound ")) {
+      const bound = this.#readsVariables ? threadInspector()?.internalsOf(fn).bound : undefined;
+      if (bound === undefined) return this.#doubt;
+      return this.inFunction({ value: bound.target, holder: bound.receiver }) ?? this.#inValue({ value: bound.args });
+    }
+    if (typeof holder === "function" && /^(?:call|apply|bind)$/.test(fn.name))
+      return this.inFunction({ value: holder });
+    const path = intrinsicPathOf(fn)?.path ?? [];
+    // The result of a method may be an element of its receiver.
+    if (path[0] === "Math" || isReadingName(path.at(-1) ?? fn.name)) return this.#inContents(holder);
+    return this.#doubt;
+  }
+
+  #inUse({ path: { keys }, kind }: PathUse, root: Held | undefined): Chain | undefined {
+    const found = root === undefined ? [{ value: undefined, isHidden: true }] : valuesAt(root.value, keys);
+    if (kind === "compare" || kind === "search") {
+      const isFound = found.some(({ value }) => (kind === "search" ? hasObjectKeys(value) : isData(value)));
+      return isFound && this.#effect === "comparison" ? [] : undefined;
+    }
+    if (kind === "primitive") return found.every(({ value }) => typeof value === "number") ? undefined : this.#doubt;
+    if (kind === "builtin") {
+      const isBuiltin = ({ value }: Held): boolean =>
+        typeof value === "function" && threadReader().isBuiltin(value as AnyFunction);
+      return found.length > 0 && found.every(isBuiltin) ? undefined : this.#doubt;
+    }
+    const isUnknown =
+      found.some(({ isHidden }) => isHidden === true) || !found.some(({ value }) => typeof value === "function");
+    const mayChange = kind === "call" && isUnknown && !isReadingName(keys.at(-1) ?? "");
+    return (mayChange ? this.#doubt : undefined) ?? firstOf(found, (one) => this.#inValue(one));
+  }
+
+  #inValue(held: Held): Chain | undefined {
+    return typeof held.value === "function" ? this.inFunction(held) : this.#inContents(held.value);
+  }
+
+  /** An object that is used as a whole may end up as the receiver of any call, so all functions in it count. */
+  #inContents(root: unknown): Chain | undefined {
+    const pending = [root];
+    for (let index = 0; index < Math.min(pending.length, objectsMax); index += 1) {
+      const object = pending[index];
+      if (typeof object !== "object" || object === null || this.#scanned.has(object)) continue;
+      this.#scanned.add(object);
+      if (types.isProxy(object)) return this.#doubt;
+      if (intrinsicPathOf(object) !== undefined) continue;
+      for (const held of isBroadcast(object) ? valuesAt(object, ["value"]) : elementsOf(object)) {
+        const chain = typeof held.value === "function" ? this.inFunction(held) : undefined;
+        if (chain !== undefined) return chain;
+        if (typeof held.value === "object") pending.push(held.value);
+      }
+    }
+    return undefined;
+  }
+}
+
+/** Returns the value of a free variable or of `this`. undefined: it is unknown. */
+function rootOf(name: string, scopes: readonly LiveScope[] | undefined, receiver: unknown): Held | undefined {
+  if (name === "this") return receiver === undefined ? undefined : { value: receiver };
+  if (scopes?.some(({ object }) => Object.hasOwn(object, name)) === true) return { value: variableIn(scopes, name) };
+  return isStandardGlobal(name) ? { value: Reflect.get(globalThis, name) } : undefined;
+}
+
+function firstOf<T>(items: readonly T[], find: (item: T) => Chain | undefined): Chain | undefined {
+  for (const item of items) {
+    const chain = find(item);
+    if (chain !== undefined) return chain;
+  }
+  return undefined;
+}
+
+/** True for an object of a built-in class. Instances of other classes are never copied. */
+function isData(value: unknown): boolean {
+  if (typeof value !== "object" || value === null || types.isProxy(value)) return false;
+  const prototype: unknown = Object.getPrototypeOf(value);
+  return prototype === null || intrinsicPathOf(prototype) !== undefined;
+}
+
+function hasObjectKeys(value: unknown): boolean {
+  if (types.isMap(value)) return value.keys().take(objectsMax).some(isData);
+  if (types.isWeakMap(value) || types.isWeakSet(value)) return true;
+  return (Array.isArray(value) || types.isSet(value)) && elementsOf(value).some((one) => isData(one.value));
+}
+
+/** Names the first and the last function of the user in a chain. */
+function nameOf(chain: Chain): string {
+  const isOurs = (fn: AnyFunction): boolean => isOwnFile(fileOf(threadReader().originOf(fn)?.script.url ?? "") ?? "");
+  const own = chain.filter((fn) => !isOurs(fn));
+  const [first, ...rest] = (own.length > 0 ? own : chain).map((fn) => {
+    const text = Function.prototype.toString.call(fn).replaceAll(/\s+/g, " ");
+    return `\`${fn.name === "" ? text.replace(/(?<=^.{80}).+/, "…") : fn.name}\``;
+  });
+  return rest.length === 0 ? (first ?? "a function that cannot be read") : `${first} (through ${rest.at(-1)})`;
+}

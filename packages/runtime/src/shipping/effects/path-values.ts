@@ -1,0 +1,75 @@
+import { types } from "node:util";
+import { isBroadcast } from "../../broadcast/broadcast.ts";
+import { intrinsicPathOf } from "../closure/intrinsics.ts";
+
+/** A value, and the object that has it as a property. */
+export interface Held {
+  readonly value: unknown;
+  readonly holder?: unknown;
+  /** True if `value` is a getter or a proxy, so that only running it would show the rest of the path. */
+  readonly isHidden?: boolean;
+}
+
+/** A larger collection is taken to be like its first elements. */
+const elementsMax = 1_000;
+
+/** Returns the values at the end of some keys. It runs no code of the program. The key undefined stands for all elements. */
+export function valuesAt(start: unknown, keys: readonly (string | undefined)[]): readonly Held[] {
+  let found: readonly Held[] = [{ value: start }];
+  for (const key of keys) {
+    const next: Held[] = [];
+    for (const one of found) {
+      if (one.isHidden === true || types.isProxy(one.value)) next.push({ ...one, isHidden: true });
+      else if (one.value == null) continue;
+      else if (key !== undefined) next.push(memberOf(one.value, key));
+      else if (next.length < elementsMax) next.push(...elementsOf(one.value));
+    }
+    found = next;
+  }
+  return found;
+}
+
+function memberOf(holder: unknown, key: string | symbol): Held {
+  if (typeof key === "string" && key.startsWith("#")) return { value: undefined, isHidden: true };
+  for (let at = Object(holder) as object | null; at !== null && !types.isProxy(at); at = Object.getPrototypeOf(at)) {
+    try {
+      const property = Object.getOwnPropertyDescriptor(at, key);
+      if (property === undefined) continue;
+      const getter: unknown = Reflect.get(property, "get");
+      if (getter === undefined) return { value: property.value, holder };
+      if (!hasPlainGetters(at)) return { value: getter, holder, isHidden: true };
+      return { value: Reflect.get(at, key, holder), holder };
+    } catch {
+      // An export that is not initialized yet.
+      return { value: undefined, isHidden: true };
+    }
+  }
+  return { value: undefined };
+}
+
+/** True for the exports that compilers and Vite define by getters, for broadcasts, and for built-in objects. */
+function hasPlainGetters(holder: object): boolean {
+  const isModule =
+    Object.hasOwn(holder, "__esModule") ||
+    Object.getOwnPropertyDescriptor(holder, Symbol.toStringTag)?.value === "Module";
+  return isModule || isBroadcast(holder) || intrinsicPathOf(holder) !== undefined;
+}
+
+/** Returns the elements of a collection, with the entries of a Map, or the properties and methods of another object. */
+export function elementsOf(holder: unknown): readonly Held[] {
+  if (Object(holder) !== holder || ArrayBuffer.isView(holder)) return [];
+  if (Array.isArray(holder)) return holder.slice(0, elementsMax).flatMap((value: unknown) => [{ value, holder }]);
+  if (types.isSet(holder))
+    return Array.from(Set.prototype.values.call(holder).take(elementsMax), (value) => ({ value }));
+  if (types.isMap(holder))
+    return [...Map.prototype.entries.call(holder).take(elementsMax)].flatMap((entry) => [
+      { value: entry[1] },
+      { value: entry },
+    ]);
+  const keys: (string | symbol)[] = [];
+  for (let at = holder as object | null; at !== null && !types.isProxy(at); at = Object.getPrototypeOf(at)) {
+    if (intrinsicPathOf(at)?.path.at(-1) === "prototype") break;
+    keys.push(...Reflect.ownKeys(at).slice(0, elementsMax));
+  }
+  return keys.filter((key) => key !== "constructor").map((key) => memberOf(holder, key));
+}

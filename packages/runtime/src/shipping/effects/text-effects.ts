@@ -1,0 +1,168 @@
+import type { AnyNode } from "acorn";
+import { analyzeFunction } from "../closure/free-variables.ts";
+import { parseFunction } from "../closure/parse-function.ts";
+import { childrenOf } from "../closure/syntax-scope.ts";
+import {
+  changesOnlyReceiver,
+  isMethodOfData,
+  isReadingName,
+  iteratingNames,
+  mappingNames,
+  searchingNames,
+} from "./builtin-names.ts";
+import { calleeOf, ValueOrigins, type Path } from "./value-origins.ts";
+
+/** What a function does with a value from outside, or needs it to be. */
+export interface PathUse {
+  readonly path: Path;
+  readonly kind: "mention" | "call" | "builtin" | "primitive" | "compare" | "search";
+}
+
+/** What the text of a function shows. */
+export interface TextEffects {
+  /** True if it may change an object that it has not created, whatever its variables hold. */
+  readonly mayChange: boolean;
+  readonly uses: readonly PathUse[];
+}
+
+const known = new Map<string, TextEffects>();
+const knownMax = 5_000;
+
+export function effectsOfText(text: string): TextEffects {
+  let effects = known.get(text);
+  if (effects !== undefined) return effects;
+  const [root, analysis] = [parseFunction(text)?.root, analyzeFunction(text)];
+  effects = root && analysis ? new EffectReader(root, analysis.freeNames) : { mayChange: true, uses: [] };
+  if (known.size >= knownMax) known.clear();
+  known.set(text, (effects = { mayChange: effects.mayChange, uses: effects.uses }));
+  return effects;
+}
+
+/** Methods that a Buffer lacks, and `sort`, which is rare on bytes. */
+const ofSlices = /^(?:sort|push|pop|shift|unshift|splice)$/;
+
+class EffectReader implements TextEffects {
+  mayChange: boolean = false;
+  readonly uses: PathUse[] = [];
+  readonly #origins: ValueOrigins;
+  readonly #isClass: boolean;
+
+  constructor(root: AnyNode, freeNames: ReadonlyMap<string, unknown>) {
+    this.#origins = new ValueOrigins(root, freeNames);
+    this.#isClass = root.type === "ClassExpression";
+    this.#visit(root);
+  }
+
+  #visit(node: AnyNode): void {
+    switch (node.type) {
+      case "Identifier":
+      case "ThisExpression":
+      case "MemberExpression":
+        this.#use(node, "mention");
+        return this.#visitSteps(node);
+      case "Property":
+      case "PropertyDefinition":
+      case "MethodDefinition":
+        if (node.computed) this.#visit(node.key);
+        return node.value == null ? undefined : this.#visit(node.value);
+      case "CallExpression":
+      case "NewExpression":
+        return this.#visitCall(node.callee, node.arguments);
+      case "TaggedTemplateExpression":
+        return this.#visitCall(node.tag, node.quasi.expressions);
+      case "ThrowStatement":
+        // Classes of errors assign their own fields, and do no more.
+        if (node.argument.type !== "NewExpression") break;
+        return node.argument.arguments.forEach((one) => this.#visit(one));
+      case "BinaryExpression":
+        if (node.operator === "instanceof") return this.#visit(node.left);
+        if (/^[=!]==?$/.test(node.operator)) this.#compare(node.left, node.right);
+        break;
+      case "SwitchStatement":
+        for (const { test } of node.cases) if (test != null) this.#compare(node.discriminant, test);
+        break;
+      case "AssignmentExpression":
+      case "ForInStatement":
+      case "ForOfStatement":
+        this.#assign(node.left);
+        break;
+      case "UpdateExpression":
+      case "UnaryExpression":
+        if (node.type === "UpdateExpression" || node.operator === "delete") this.#assign(node.argument);
+        break;
+      default:
+        this.mayChange ||= node.type === "WithStatement" || node.type === "ImportExpression";
+    }
+    for (const child of childrenOf(node)) this.#visit(child);
+  }
+
+  /** Visits the expressions within `a.b[c].d`. The holders on the way are not used as a whole. */
+  #visitSteps(node: AnyNode): void {
+    if (node.type === "MemberExpression") {
+      if (node.computed) this.#visit(node.property);
+      this.#visitSteps(node.object);
+    } else if (node.type !== "Identifier" && node.type !== "ThisExpression") this.#visit(node);
+  }
+
+  #visitCall(callee: AnyNode, args: readonly AnyNode[]): void {
+    for (const one of args) this.#visit(one);
+    const { receiver, name = "" } = calleeOf(callee);
+    const [first, second] = args;
+    const callback = iteratingNames.has(name) ? first : mappingNames.has(name) ? second : undefined;
+    if (callback !== undefined) {
+      this.mayChange ||= this.#origins.of(callback).some(({ kind }) => kind === "unknown");
+      if (name !== "stringify") this.#use(callback, "call");
+    }
+    if (receiver !== undefined && first !== undefined && !this.#isPrimitive(first)) {
+      if (searchingNames.has(name)) this.#use(receiver, "search");
+      if (name === "is" && second !== undefined) this.#compare(first, second);
+    }
+    if (receiver?.type === "Identifier" && receiver.name === "Object" && /^(?:assign|freeze)$/.test(name) && first) {
+      this.#use(callee, "builtin");
+      return this.#change(first);
+    }
+    this.#visitSteps(callee);
+    this.#use(callee, "call");
+    if ((receiver ?? callee).type === "Super") this.mayChange ||= !this.#isClass;
+    else if (receiver === undefined) {
+      this.mayChange ||= this.#origins.of(callee).some(({ kind }) => kind !== "path" && kind !== "function");
+    } else if (this.#origins.of(receiver).some(({ kind }) => kind !== "path") && !isReadingName(name)) {
+      // A method with an unknown name belongs to an object that is never copied. It can only change the rows that it gets.
+      const isHarmless = name !== "" && !isMethodOfData(name) && args.every((one) => this.#isPrimitive(one));
+      if (changesOnlyReceiver(name)) this.#change(receiver, ofSlices.test(name));
+      else this.mayChange ||= !isHarmless;
+    }
+  }
+
+  #assign(target: AnyNode): void {
+    if (target.type === "MemberExpression") this.#change(target.object);
+    else if (target.type === "Property") this.#assign(target.value);
+    else if (target.type === "AssignmentPattern") this.#assign(target.left);
+    else if (target.type !== "VariableDeclaration") for (const child of childrenOf(target)) this.#assign(child);
+  }
+
+  #change(target: AnyNode, allowsSlice: boolean = false): void {
+    for (const origin of this.#origins.of(target)) {
+      if (origin.kind !== "new")
+        this.mayChange ||= origin.kind !== "primitive" && !(allowsSlice && origin.kind === "slice");
+      else {
+        if (origin.maker !== undefined) this.uses.push({ path: origin.maker, kind: "builtin" });
+        if (origin.length !== undefined) this.uses.push({ path: origin.length, kind: "primitive" });
+      }
+    }
+  }
+
+  #compare(left: AnyNode, right: AnyNode): void {
+    const mayBeOfRow = (node: AnyNode): boolean => this.#origins.of(node).some(({ kind }) => kind === "unknown");
+    if (mayBeOfRow(left)) this.#use(right, "compare");
+    if (mayBeOfRow(right)) this.#use(left, "compare");
+  }
+
+  #isPrimitive(node: AnyNode): boolean {
+    return this.#origins.of(node).every(({ kind }) => kind === "primitive");
+  }
+
+  #use(node: AnyNode, kind: PathUse["kind"]): void {
+    for (const path of this.#origins.of(node)) if (path.kind === "path") this.uses.push({ path, kind });
+  }
+}

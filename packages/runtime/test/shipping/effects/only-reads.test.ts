@@ -1,0 +1,94 @@
+import { runInThisContext } from "node:vm";
+import { expect, test } from "vitest";
+import { broadcast } from "../../../src/index.ts";
+import { findEffect, onlyReads } from "../../../src/shipping/effects/only-reads.ts";
+
+const variables = `
+  const bump = (r) => r.n++, size = (r) => r.items.length, count = 2, buffer = new ArrayBuffer(16), has = "pop";
+  const Status = { open: {}, name: "open" }, ids = new Set([1]), chosen = new Set([{}]), points = [{ id: 1 }], kept = [];
+  const tools = { size, has: bump, from: (r) => r, twice(r) { return this.size(r) * 2; }, again(r) { return this.has(r); } };
+  const readers = [{ check: size }], changers = new Map([["a", { test: bump }]]), pass = (one, r) => one.test(r);
+  const shared = broadcast(new Map([[1, { label: "a" }]])), isOpen = (r) => r.status === Status.open;
+  class Money { constructor(r) { this.n = r.n; } format() { return this.n.toFixed(2); } }
+  class Fixer { constructor(r) { this.r = r; } fix() { this.r.n = 0; } }
+  class Child extends Fixer {}`;
+
+const functionOf = (text: string): (() => unknown) =>
+  (runInThisContext(`(broadcast) => { ${variables}; return (${text}); }`) as (make: unknown) => () => unknown)(
+    broadcast,
+  );
+
+const named = (text: string, effect: "change" | "comparison"): string | undefined =>
+  findEffect([functionOf(text)], effect)?.();
+
+const builtinReaders = [
+  "({ a }) => [a, { ...a, n: Math.abs(a.n) }]",
+  "(r) => ids.has(r)",
+  "function (r) { let n = 0; for (const x of r) n += x; return n; }",
+  "(r) => String(r.id) + JSON.stringify(r) + r.name.trim().split(' ').map(Number).join() + new Date(r.at).getUTCDay()",
+  "(r) => [[...r.items].sort(), r.items.slice().sort((a, b) => a - b), Object.keys(r).reverse(), new Set(r.items).size]",
+  "(r) => { const all = [], copy = { ...r }; copy.n = 1; all.push(copy); return Object.assign({}, all); }",
+  "(r) => r.items.reduce((seen, x) => { seen[x] = true; return seen; }, {})",
+  "(r) => { const out = new Float64Array(r.items.length); out[0] = 1; if (!r) throw new Fixer(r); return r.shape.area(2); }",
+];
+
+test.each([
+  ...builtinReaders,
+  "(r) => size(r) + tools.size(r) + tools.twice(r) + size.call(null, r) + r.parts.map(size)",
+  "(r) => readers.every((one) => one.check(r)) && readers[r.n].check(r)",
+  "(r) => shared.value.get(r.n).label.trim() + new Money(r).format() + new Int8Array(count).fill(1)",
+  "size.bind(null)",
+  "String",
+])("%s only reads", (text) => expect(named(text, "change")).toBeUndefined());
+
+test.each([
+  "(r) => r.n++",
+  "(r) => ([r.n] = [1])",
+  "(r) => ({ n: r.n = 1 } = {})",
+  "(r, n = (r.n ??= 1)) => n",
+  "(r) => delete r.n",
+  "(r) => { for (r.n of [1]); }",
+  "(r) => r?.sort()",
+  "(r) => r[has]()",
+  "(r) => r.at.setHours(0)",
+  "(r) => r.bytes.writeUInt8(1)",
+  "(r) => r.bytes.slice(0, 1).fill(1)",
+  "(r) => new Int8Array(r.buffer).fill(1)",
+  "(r) => new Int8Array(buffer).fill(1)",
+  "(r) => Buffer.from(r.buffer).fill(1)",
+  "(r) => Object.assign(r, { n: 1 })",
+  "(r) => Reflect.set(r, 'n', 1)",
+  "(r) => Array.prototype.push.call(r, 1)",
+  "(r) => { const copy = { ...r }; copy.inner.n = 1; }",
+  "(r) => { let at = { next: r }; at = at.next; at.n = 1; }",
+  "(r) => [r].forEach((one) => one.n++)",
+  "(r) => r.items.reduce((best, x) => { best.n = 1; return x; }, {})",
+  "(r) => { tools.from(r).n = 1; }",
+  "(r) => bump(r)",
+  "(r) => bump`${r}`",
+  "(r) => r.items.map(bump)",
+  "(r) => tools.has(r)",
+  "(r) => tools.again(r)",
+  "(r) => changers.get(r.kind).test(r)",
+  "(r) => pass(changers.get('a'), r)",
+  "(r) => new Child(r).fix()",
+  "(r) => kept.push(r)",
+  "([fn, r]) => fn(r)",
+  "([fn, r]) => r.items.map(fn)",
+  "([rule, r]) => rule.applyTo(r)",
+  "(r) => unknownGlobal(r)",
+  "bump.bind(null)",
+])("%s may change its argument", (text) => expect(named(text, "change")).toBeDefined());
+
+test("without its variables, a function only reads if it calls nothing but built-in functions", () => {
+  expect(builtinReaders.filter((text) => !onlyReads(functionOf(text)))).toEqual([]);
+  expect(["(r) => size(r)", "(r) => r.items.map(size)"].filter((text) => onlyReads(functionOf(text)))).toEqual([]);
+});
+
+test.each([
+  ["(r) => isOpen(r)", "`(r) => isOpen(r)` (through `isOpen`)"],
+  ["(r) => chosen.has(r)", "`(r) => chosen.has(r)`"],
+  ["function near(r) { return points.filter((one) => one !== r); }", "`near`"],
+  ["(r) => r.name === Status.name || ids.has(r.id) || r === undefined", undefined],
+  ["(r) => points.some((one) => one.id === r.id)", undefined],
+])("%s compares by identity in %s", (text, name) => expect(named(text, "comparison")).toBe(name));
