@@ -24,6 +24,22 @@ export function writeProgram(project: Project): void {
   project.write("triple.mjs", "export const triple = (x) => x * 3;\n");
 }
 
+/** Writes modules that Node.js cannot load by itself. */
+function writeTypeScript(project: Project, folder: string): void {
+  const compilerOptions = {
+    module: "esnext",
+    moduleResolution: "bundler",
+    target: "es2023",
+    isolatedModules: true,
+    paths: { "@/*": ["./*"] },
+  };
+  project.write(`${folder}/tsconfig.json`, JSON.stringify({ compilerOptions }));
+  project.write(`${folder}/size.ts`, "export enum Size { Large = 3 }\n");
+  project.write(`${folder}/times.ts`, "export const times = (a: number, b: number) => a * b;\n");
+  const imports = 'import { Size } from "@/size";\nimport { times } from "./times.js";\n';
+  project.write(`${folder}/triple.ts`, `${imports}export const triple = (x: number) => times(x, Size.Large);\n`);
+}
+
 const bundled = ["node", "dist/main.mjs"];
 
 export const recipes: Readonly<Record<string, Recipe>> = {
@@ -64,7 +80,20 @@ export const recipes: Readonly<Record<string, Recipe>> = {
   jest(project) {
     project.write("jest.config.mjs", shownFile("jest.config.mjs"));
     project.write("jest/sum.test.js", testOf("18").replace("./triple.mjs", "../triple.mjs"));
-    project.run([...shownCommand("jest.js"), "jest"]);
+    project.run([...shownCommand("jest.js"), "jest/sum.test.js"]);
+  },
+
+  "ts-jest"(project) {
+    writeTypeScript(project, "ts-jest");
+    project.write("ts-jest/jest.config.mjs", shownFile("jest.config.mjs, with ts-jest"));
+    project.write("ts-jest/sum.test.ts", testOf("18").replace("./triple.mjs", "./triple"));
+    project.run([...shownCommand("jest.js"), "--config=ts-jest/jest.config.mjs"]);
+  },
+
+  tsx(project) {
+    writeTypeScript(project, "tsx");
+    project.write("tsx/main.ts", program.replace("./triple.mjs", "./triple"));
+    assert.equal(project.run(["npx", "tsx", "main.ts"], { cwd: "tsx" }), "18\n");
   },
 
   eslint(project) {

@@ -17,6 +17,8 @@ const tools = [
   "next@16.5.2",
   "react@19.3.1",
   "react-dom@19.3.1",
+  "ts-jest@29.4.15",
+  "tsx@4.23.16",
   "typescript@6.0.2",
   "typescript-eslint@8.76.0",
   "vitest@5.1.0",

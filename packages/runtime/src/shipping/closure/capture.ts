@@ -6,6 +6,7 @@ import { threadReader } from "./function-reader.ts";
 import type { ClosureGraph, GraphNode, ModuleReference } from "./graph.ts";
 import { GraphWriter } from "./walk.ts";
 import { encodeGraph } from "./wire.ts";
+import { findCompiled } from "./find-compiled.ts";
 import { findExport } from "./find-export.ts";
 import type { ImportedValue } from "./module-imports.ts";
 import { fileOf, isWithin, packageFolderOf } from "../project/project-paths.ts";
@@ -78,7 +79,17 @@ function urlIfHoldsPath(node: GraphNode): string | undefined {
 }
 
 function encoded({ graph, broadcasts }: Written): CapturedClosures {
-  return { bytes: encodeGraph(graph), modules: graph.modules, broadcasts, isConstant: isConstant(graph) };
+  const modules = graph.modules.map((module) => {
+    // Only Vite's runner turns a relative specifier into a URL.
+    const compiled = module.specifier.startsWith("file:") ? findCompiled(module.specifier) : undefined;
+    return compiled === undefined ? module : { ...module, compiled };
+  });
+  return {
+    bytes: encodeGraph({ ...graph, modules }),
+    modules: graph.modules,
+    broadcasts,
+    isConstant: isConstant(graph),
+  };
 }
 
 /** Throws if `captureClosures` would throw. For executors in this process, which run the functions as they are. */

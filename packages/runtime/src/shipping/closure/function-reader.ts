@@ -219,7 +219,7 @@ function readText(text: string, bindings: Bindings | undefined, path: () => stri
 
 interface Around {
   readonly scopes: readonly LiveScope[];
-  readonly script: ScriptFacts;
+  readonly script: Script;
   readonly path: () => string;
 }
 
@@ -228,7 +228,7 @@ function capturesOf(analysis: FunctionAnalysis, around: Around): [string, Captur
   for (const [name, isUsed] of analysis.freeNames) {
     const captured = captureName(name, around);
     if (captured !== undefined) captures.push([name, captured]);
-    else if (isUsed && !isStandardGlobal(name)) {
+    else if (isUsed && !isStandardGlobal(name) && !isTested(name, around.script)) {
       throw refuse(
         "E_UNRESOLVED",
         around.path(),
@@ -240,6 +240,11 @@ function capturesOf(analysis: FunctionAnalysis, around: Around): [string, Captur
     captures.push([importLoaderName, { kind: "loader", load: "import", importer: around.script.url }]);
   }
   return captures;
+}
+
+/** True if a file tests a name with `typeof`. It is then a global of other platforms, such as `window`, and stays unresolved. */
+function isTested(name: string, { source }: Script): boolean {
+  return new RegExp(String.raw`\btypeof[\s(]+${name.replaceAll("$", "\\$")}(?![\w$.[])`).test(source);
 }
 
 /** Names under which Vite's module runner and Node.js pass a file its loader. */

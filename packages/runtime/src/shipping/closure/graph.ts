@@ -34,7 +34,18 @@ export interface ModuleReference {
   readonly load: "import" | "require";
   /** The import attributes, such as `{ type: "json" }`. */
   readonly attributes?: Readonly<Record<string, string>>;
+  /** Vite's output for the module and its imports, in case Node.js cannot load them. */
+  readonly compiled?: CompiledModules;
 }
+
+export interface CompiledModule {
+  readonly source: string;
+  /** The URL or package for each name that `source` imports. */
+  readonly imports: Readonly<Record<string, string>>;
+}
+
+/** By URL. */
+export type CompiledModules = Readonly<Record<string, CompiledModule>>;
 
 export type ErrorName =
   | "Error"

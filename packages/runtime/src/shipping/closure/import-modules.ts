@@ -4,19 +4,20 @@ import { existsSync, realpathSync } from "node:fs";
 import path from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type { ModuleReference } from "./graph.ts";
+import { importCompiled, throwWithRemedy } from "./vite-modules.ts";
 import { foldersUpFrom } from "../project/project-paths.ts";
 
 /** Imports modules as the files that refer to them would, in the given order. */
 export async function importModules(modules: readonly ModuleReference[]): Promise<readonly unknown[]> {
   const loaded: unknown[] = [];
-  for (const { specifier, importer, load, attributes } of modules) {
-    loaded.push(
-      load === "require"
-        ? requireFrom(importer)(specifier)
-        : await importFrom(importer)(specifier, attributes && { with: attributes }),
-    );
-  }
+  for (const module of modules) loaded.push(await importModule(module).catch(throwWithRemedy));
   return loaded;
+}
+
+async function importModule({ specifier, importer, load, attributes, compiled }: ModuleReference): Promise<unknown> {
+  if (load === "require") return requireFrom(importer)(specifier);
+  if (compiled !== undefined) return await importCompiled(specifier, compiled, (name, from) => importFrom(from)(name));
+  return await importFrom(importer)(specifier, attributes && { with: attributes });
 }
 
 /** Returns the `require` of a file, or that of this module for a function whose file has no address. */

@@ -39,6 +39,8 @@ export interface FunctionInspector {
   privateField(value: object, name: string): unknown;
   /** Lists the scripts that this thread has loaded. This takes milliseconds, too. */
   scripts(): readonly LoadedScript[];
+  /** Lets `read` get the texts of many scripts for the time of one. */
+  withSources<T>(read: (scripts: readonly LoadedScript[], sourceOf: (scriptId: string) => string) => T): T;
 }
 
 export interface LoadedScript {
@@ -189,17 +191,14 @@ class ThreadInspector implements FunctionInspector {
   }
 
   scripts(): readonly LoadedScript[] {
-    return this.#withDebugger((scripts) => scripts);
+    return this.withSources((scripts) => scripts);
   }
 
   #readSource(scriptId: string): string {
-    return this.#withDebugger(() => {
-      if (!this.#urls.has(scriptId)) return "";
-      return this.#post<{ scriptSource: string }>("Debugger.getScriptSource", { scriptId }).scriptSource;
-    });
+    return this.withSources((_, sourceOf) => (this.#urls.has(scriptId) ? sourceOf(scriptId) : ""));
   }
 
-  #withDebugger<T>(read: (scripts: readonly LoadedScript[]) => T): T {
+  withSources<T>(read: (scripts: readonly LoadedScript[], sourceOf: (scriptId: string) => string) => T): T {
     const scripts: LoadedScript[] = [];
     const onParsed = (event: { params: LoadedScript }): void => {
       scripts.push(event.params);
@@ -208,7 +207,10 @@ class ThreadInspector implements FunctionInspector {
     this.#session.on("Debugger.scriptParsed", onParsed);
     this.#post("Debugger.enable", {});
     try {
-      return read(scripts);
+      return read(
+        scripts,
+        (scriptId) => this.#post<{ scriptSource: string }>("Debugger.getScriptSource", { scriptId }).scriptSource,
+      );
     } finally {
       this.#post("Debugger.disable", {});
       this.#session.off("Debugger.scriptParsed", onParsed);

@@ -1,11 +1,12 @@
-import { existsSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { createRequire, isBuiltin } from "node:module";
-import { dirname, isAbsolute } from "node:path";
+import { dirname, isAbsolute, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { Parser, type AnyNode, type Expression, type Identifier, type Literal, type Program } from "acorn";
 import type { ModuleReference } from "./graph.ts";
 import { warnOnce } from "@tutti/stdx";
-import { projectFileOf } from "../project/project-paths.ts";
+import { ownModuleFlags } from "../project/module-flags.ts";
+import { foldersUpFrom, projectFileOf } from "../project/project-paths.ts";
 
 /** An export of another file. Without `name`, the whole namespace. */
 export interface ImportedValue {
@@ -32,7 +33,7 @@ export interface ScriptFacts {
   readonly bindings: ReadonlyMap<string, ImportBinding>;
   /**
    * Imports that are sent as copies if that is possible: those of a file with `export { name }`. Released programs rely on the copies,
-   * for example of a table that they fill at their start.
+   * for example of a table that they fill at their start. Also those that only jest can resolve.
    */
   readonly copiedBindings: ReadonlyMap<string, ImportBinding>;
   /** Exported names, by local name. An anonymous default export is listed under its text. */
@@ -74,15 +75,27 @@ export function readScript(url: string, source: string, isModule: boolean): Scri
   const isStrict =
     isModule ||
     /^(?:\s|\/\/.*|\/\*(?:[^*]|\*(?!\/))*\*\/|;|\(?function\s*\([^)]*\)\s*\{)*(['"])use strict\1/.test(source);
+  const isCopied = (binding: ImportBinding): boolean => hasExportList || isOnlyInJest(binding, toUrl(url));
   return {
     url: toUrl(url),
     isStrict,
-    bindings: hasExportList ? new Map() : bindings,
-    copiedBindings: hasExportList ? bindings : new Map(),
+    bindings: new Map([...bindings].filter(([, binding]) => !isCopied(binding))),
+    copiedBindings: new Map([...bindings].filter(([, binding]) => isCopied(binding))),
     exports: new Map(statements.flatMap((one) => exportsOf(one, source))),
     envInitializers,
     reassignable,
   };
+}
+
+/** True for an import that only jest can resolve, such as `./add` for `add.ts`, or an alias. */
+function isOnlyInJest({ specifier, form }: ImportBinding, importer: string): boolean {
+  if (form !== "import" || process.env["JEST_WORKER_ID"] === undefined || isBuiltin(specifier)) return false;
+  if (projectFileOf(importer) === undefined || ownModuleFlags().loaders.length > 0) return false;
+  if (specifier.startsWith("."))
+    return statSync(new URL(specifier, importer), { throwIfNoEntry: false })?.isFile() !== true;
+  const name = specifier.split("/", specifier.startsWith("@") ? 2 : 1).join("/");
+  const folders = foldersUpFrom(dirname(fileURLToPath(importer)));
+  return !/^(?:#|\w+:)/.test(name) && !folders.some((folder) => existsSync(join(folder, "node_modules", name)));
 }
 
 function exportsOf(node: AnyNode, source: string): readonly (readonly [local: string, exported: string])[] {
@@ -247,7 +260,7 @@ function memberOf(value: unknown, key: string): unknown {
 }
 
 /** Resolves a path that Vite wrote relative to its own root, which is a folder above the importing file. */
-function runnerSpecifier(specifier: string, importer: string): string {
+export function runnerSpecifier(specifier: string, importer: string): string {
   // `/@fs/home/x` is `/home/x`, and `/@fs/C:/x` is `C:/x`.
   if (specifier.startsWith("/@fs/")) return pathToFileURL(specifier.replace(/^\/@fs(?:\/(?=[a-z]:\/))?/i, "")).href;
   if (!specifier.startsWith("/") || !importer.startsWith("file:")) return specifier;

@@ -1,0 +1,47 @@
+import { execFile } from "node:child_process";
+import { createRequire } from "node:module";
+import path from "node:path";
+import { promisify } from "node:util";
+import { expect, test } from "vitest";
+import { writeFolder } from "../project/write-folder.ts";
+
+test("under vitest, threads load modules that only Vite can compile", async () => {
+  const vitest = path.dirname(createRequire(import.meta.url).resolve("vitest/package.json"));
+  const cwd = writeFolder({
+    "package.json": '{ "type": "module" }',
+    "node_modules/vitest": { link: vitest },
+    "node_modules/@tutti/runtime": { link: path.join(import.meta.dirname, "../../..") },
+    "vitest.config.js": `export default {
+      resolve: { alias: { "@": import.meta.dirname + "/lib" } },
+      ssr: { resolve: { conditions: ["@tutti/source"] } },
+      test: { execArgv: ["--conditions=@tutti/source"], server: { deps: { external: [/packages.runtime/] } }, testTimeout: 100_000 },
+    };`,
+    "lib/counter.ts": "let count = 0; export const next = (): number => ++count; export interface Unit { n: number }",
+    "lib/size.ts":
+      'import { twice } from "./twice"; export enum Size { Small = 2 } export const four = () => twice(2);',
+    "lib/table.json": '{ "one": 1 }',
+    "lib/twice.ts": `import { Size } from "./size.js"; import { Unit, next } from "@/counter"; import table from "./table.json";
+      export class Box { #n: Unit["n"] = next(); get n() { return this.#n; } }
+      export const twice = (x: number): number => x * Size.Small * table.one;`,
+    "lib/index.ts": 'export * from "./twice"; export { four } from "./size";',
+    "lib/late.ts": "export enum Kind { Late }",
+    "lib/kind.ts": 'import "./table"; export const kind = () => import("./late");',
+    "pool.test.ts": `import { createExecutor } from "@tutti/runtime";
+      import { expect, test } from "vitest";
+      import { Box, four, twice } from "./lib";
+      import { next } from "@/counter";
+      import { kind } from "./lib/kind";
+      test("all", async () => {
+        await using executor = createExecutor({ threads: 1 });
+        expect(await Promise.all([executor.submit(() => twice(21)), executor.submit(four)])).toEqual([42, 4]);
+        expect(await executor.submit(() => [new Box().n, next(), new Box().n])).toEqual([1, 2, 3]);
+        await expect(executor.submit(() => kind())).rejects.toThrow(/execArgv/);
+      });`,
+  });
+  const env = { ...process.env, NO_COLOR: "1" };
+  const { stdout } = await promisify(execFile)(process.execPath, [path.join(vitest, "vitest.mjs"), "run"], {
+    cwd,
+    env,
+  });
+  expect(stdout).toMatch(/Tests +1 passed/);
+});
