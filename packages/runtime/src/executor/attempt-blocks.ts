@@ -42,10 +42,16 @@ export interface AttemptBlocks {
   close(): void;
 }
 
-export function openAttemptBlocks(place: AttemptPlace): AttemptBlocks {
+/** `onFolder` is called after a file has created its folder, or found it. */
+export function openAttemptBlocks(place: AttemptPlace, onFolder?: () => void): AttemptBlocks {
   const { budget, spillPath, makesFolder = false, workBytesMax, codec, isTight } = place;
-  const output = lazyFile(spillPath, makesFolder);
-  const scratch = lazyFile(scratchPathOf(spillPath), makesFolder);
+  const prepare = (): void => {
+    if (!makesFolder) return;
+    makeFolder(dirname(spillPath));
+    onFolder?.();
+  };
+  const output = lazyFile(spillPath, prepare);
+  const scratch = lazyFile(scratchPathOf(spillPath), prepare);
   const blocksOfSlices: StoredBlock[][] = [];
 
   const store = (slices: readonly (readonly unknown[])[]): readonly (StoredBlock | undefined)[] =>
@@ -177,7 +183,7 @@ interface LazyFile {
 }
 
 /** Returns a file that is created with its first write. */
-function lazyFile(path: string, makesFolder: boolean): LazyFile {
+function lazyFile(path: string, prepare: () => void): LazyFile {
   let file: number | undefined;
   let length = 0;
   return {
@@ -185,7 +191,7 @@ function lazyFile(path: string, makesFolder: boolean): LazyFile {
     length: () => length,
     append({ bytes, parts }) {
       try {
-        if (file === undefined && makesFolder) makeFolder(dirname(path));
+        if (file === undefined) prepare();
         file ??= openSync(path, "w");
         for (let written = 0; written < bytes.length;) written += writeSync(file, bytes, written);
       } catch (thrown) {

@@ -4,6 +4,7 @@ import path from "node:path";
 import type { KeepPlace } from "../core/job.ts";
 import { scratchPathOf, type AttemptPlace } from "./attempt-blocks.ts";
 import { giveUp, sharedCounter } from "./memory-budget.ts";
+import { claimDirectory, removeDeadDirectories } from "./owned-directory.ts";
 import type { StoredBlock } from "./stored-block.ts";
 
 /** Stores the outputs of an executor's tasks: in memory within a budget, and in files beyond it. */
@@ -14,8 +15,12 @@ export interface BlockStore {
   discard(place: AttemptPlace): void;
   /** Frees blocks that are not needed. */
   drop(blocks: readonly StoredBlock[]): void;
+  /** Reports that an attempt has created the directory, so that a later run can remove it if this process is killed. */
+  readonly claim: () => void;
+  /** Starts to remove the directories of killed processes, once. */
+  sweep(): void;
   /** Deletes everything. */
-  close(): void;
+  close(): Promise<void>;
 }
 
 export interface BlockStoreOptions {
@@ -26,11 +31,15 @@ export interface BlockStoreOptions {
   readonly spillDirectory: string;
 }
 
+const prefix = "tutti-blocks-";
+
 export function createBlockStore({ memoryBytesMax, workBytesMax, spillDirectory }: BlockStoreOptions): BlockStore {
   const heldBytes = sharedCounter();
   // Created by the first attempt that spills. Most executors never spill.
-  const directory = path.join(spillDirectory, `tutti-blocks-${randomUUID()}`);
+  const directory = path.join(spillDirectory, prefix + randomUUID());
   let attemptCount = 0;
+  let claiming: ReturnType<typeof claimDirectory> | undefined;
+  let sweeping: Promise<void> | undefined;
 
   return {
     place(attemptName, keepIn) {
@@ -53,8 +62,12 @@ export function createBlockStore({ memoryBytesMax, workBytesMax, spillDirectory 
       }
       for (const file of files) rmSync(file, { force: true });
     },
-    close() {
+    claim: () => void (claiming ??= claimDirectory(directory)),
+    sweep: () => void (sweeping ??= removeDeadDirectories(spillDirectory, prefix)),
+    async close() {
+      const socket = claiming && (await claiming);
       if (existsSync(directory)) rmSync(directory, { recursive: true, force: true });
+      await Promise.all([socket?.close(), sweeping]);
     },
   };
 }

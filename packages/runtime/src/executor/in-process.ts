@@ -48,8 +48,7 @@ export function createInProcessExecutor(options: StateOptions = {}): Executor {
     openLane: (job) => openLane(job, store, state),
     drop: (blocks) => store.drop(blocks.filter(isSpilled)),
     async close() {
-      store.close();
-      await state.close();
+      await Promise.all([store.close(), state.close()]);
     },
   });
   return { ...executor, sharesRows: true };
@@ -66,6 +65,7 @@ function rowsOf(block: RowBlock): readonly unknown[] {
 
 function openLane(job: JobGraph, store: BlockStore, state: InProcessState): Lane<RowBlock> {
   for (const stage of job.stages) checkClosuresWherePossible(stage.closures);
+  store.sweep();
   let isOver = false;
   const running = new Map<TaskAttempt, Promise<unknown>>();
   let turnStartedAtMs = performance.now();
@@ -132,7 +132,7 @@ function writeSlices(
   { stage, partition, attempt }: TaskAttempt,
   store: BlockStore,
 ): SpilledBlock[][] {
-  const blocks = openAttemptBlocks(store.place(`${stage}.${partition}.${attempt}`, "disk"));
+  const blocks = openAttemptBlocks(store.place(`${stage}.${partition}.${attempt}`, "disk"), store.claim);
   try {
     return blocks
       .finish(slices)

@@ -99,6 +99,8 @@ export type FromThread =
   | ({ readonly kind: "warning" } & DriverWarning)
   /** The thread has created a value of `perThread`. */
   | { readonly kind: "created" }
+  /** A task has created the folder for its files. */
+  | { readonly kind: "spills" }
   | { readonly kind: "disposed"; readonly id: number; readonly warnings: readonly string[] }
   /** An error that nothing in the thread caught. The thread must be ended. */
   | { readonly kind: "crashed"; readonly error: PortableError };

@@ -86,7 +86,7 @@ async function runAnnounced(task: TaskMessage): Promise<DoneMessage> {
     attempt: task.attempt,
     partitionArgs: task.partitionArgs,
     inputs: task.inputs.map((inputs) => readingBlocks(inputs, readBlock)),
-    blocks: openAttemptBlocks(task.place),
+    blocks: openAttemptBlocks(task.place, () => post({ kind: "spills" })),
     isMetered: task.isMetered === true,
     checkpoint: () => {
       throwIfEnding();

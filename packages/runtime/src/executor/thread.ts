@@ -93,6 +93,8 @@ export interface ThreadOptions {
   /** True if the thread has the arguments and the current variables of this process, because that is the driver. */
   readonly followsProcess: boolean;
   readonly onWarning: (warning: DriverWarning) => void;
+  /** Called when a task creates a file in a folder of its own making. */
+  readonly onSpill?: () => void;
   /** Called once, when the thread cannot run anything more. A retired thread lives on until `exited` resolves. */
   readonly onEnd: (exited: Promise<void> | undefined) => void;
 }
@@ -176,6 +178,7 @@ export function startThread(options: ThreadOptions): Thread {
     } else if (message.kind === "note" || message.kind === "answered") asked.get(message.id)?.onNews?.(message);
     else if (message.kind === "warning") onWarning(message);
     else if (message.kind === "created") hasValues = true;
+    else if (message.kind === "spills") options.onSpill?.();
     else settle(message.kind === "ran" ? taskId : message.id)?.resolve(message);
   });
   worker.on("messageerror", (cause) => end("its response could not be deserialized", cause));

@@ -59,7 +59,7 @@ export interface ThreadExecutorOptions extends StateOptions {
    * thread and the others share it equally.
    */
   readonly heapBytesMax?: number;
-  /** Directory for temporary files. `close()` removes them. Default: the system's directory for temporary files. */
+  /** Directory for temporary files. `close()` removes them, or a later job if this process is killed. Default: the system's directory for temporary files. */
   readonly spillDirectory?: string;
 }
 
@@ -119,6 +119,7 @@ export function createCheckedThreadExecutor(
     heapBytesMax,
     profile: state,
     followsProcess: true,
+    onSpill: store.claim,
     onWarning: (warning) => reportWarning(warning, options.logger),
   });
   let laneCount = 0;
@@ -129,7 +130,7 @@ export function createCheckedThreadExecutor(
     drop: (blocks) => store.drop(blocks),
     async close() {
       await pool.close();
-      store.close();
+      await store.close();
     },
   });
 }
@@ -176,6 +177,7 @@ function openLane(job: JobGraph, { pool, store, watch, slotCount, laneId }: Lane
     const { bytes, broadcasts } = captureWithState(stage.closures, watch);
     return { bytes: shareBytes(bytes), broadcasts };
   });
+  store.sweep();
   const jobIsOver = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
   const busy = new Map<Promise<unknown>, Thread>();
   const keyOf = (stageId: number): string => `${laneId}.${stageId}`;

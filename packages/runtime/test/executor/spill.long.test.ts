@@ -1,4 +1,6 @@
-import { readdirSync } from "node:fs";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdirSync, readdirSync, renameSync, type Dirent } from "node:fs";
 import { mkdtemp, readdir, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
@@ -145,3 +147,35 @@ test("a task over the heap limit of its thread fails at once, and the executor g
   await executor.close();
   expect(() => createThreadExecutor({ heapBytesMax: 1 })).toThrow("heapBytesMax must be at least 16777216, got 1");
 });
+
+// Windows has no sockets in directories.
+test.skipIf(process.platform === "win32")(
+  "a job removes the files of a killed process, also of another container, but none with a living or unknown owner",
+  async () => {
+    const spillDirectory = path.join(directory, "shared");
+    mkdirSync(path.join(spillDirectory, "tutti-blocks-unknown"), { recursive: true });
+    const program = `import { createThreadExecutor } from ${JSON.stringify(new URL("../../src/index.ts", import.meta.url).href)};
+    await createThreadExecutor(${JSON.stringify({ threadsMax: 1, memoryBytesMax: 0, spillDirectory })}).run(${JSON.stringify(splitAndEcho("k"))});
+    process.stdin.resume();`;
+    const child = spawn(process.execPath, ["--conditions=@tutti/source", "--input-type=module", "--eval", program]);
+    const sockets = (): Dirent[] =>
+      readdirSync(spillDirectory, { recursive: true, withFileTypes: true }).filter(
+        (one) => one.isSocket() && /^[\da-f-]+$/.test(one.name),
+      );
+    const namesAfterJob = async (): Promise<string[]> => {
+      const executor = createThreadExecutor({ threadsMax: 1, spillDirectory });
+      await executor.run(splitAndEcho()).finally(() => executor.close());
+      return readdirSync(spillDirectory);
+    };
+    await expect.poll(sockets, { timeout: 60_000 }).toHaveLength(1);
+    const { parentPath, name } = sockets()[0]!;
+    // Another container has another host name, and the same kernel.
+    if (process.platform === "linux")
+      renameSync(path.join(parentPath, name), path.join(parentPath, name.replace(/^\w+/, "0")));
+    expect(await namesAfterJob()).toHaveLength(2);
+    child.kill("SIGKILL");
+    await once(child, "exit");
+    expect(await namesAfterJob()).toEqual(["tutti-blocks-unknown"]);
+    await rm(spillDirectory, { recursive: true });
+  },
+);
