@@ -15,7 +15,9 @@ const { values } = parseArgs({ options: { count: { type: "string", default: "600
 function resultsIn(folder: string): readonly PipelineResult[] {
   const entry = pathToFileURL(path.join(folder, "packages/dataset/src/index.ts")).href;
   const program = path.join(import.meta.dirname, "run-pipelines.ts");
-  return JSON.parse(projectIn(folder).run([process.execPath, "--conditions=@tutti/source", program, entry, values.count])) as PipelineResult[];
+  return JSON.parse(
+    projectIn(folder).run([process.execPath, "--conditions=@tutti/source", program, entry, values.count]),
+  ) as PipelineResult[];
 }
 
 const [ofReading, ofChanging] = [resultsIn(releaseSources("0.1.3")), resultsIn(releaseSources("0.1.4"))];

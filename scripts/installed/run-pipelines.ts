@@ -43,7 +43,11 @@ const reading: Steps = {
   method: (rdd) => rdd.filter((task) => tools.key(task) !== String(task.id)),
   flatMap: (rdd) => rdd.flatMap((task) => task.tags.slice(0, 1).map(() => task)),
   mapPartitions: (rdd) => rdd.mapPartitions((tasks) => [...tasks].reverse()),
-  mapValues: (rdd) => rdd.keyBy(tools.key).mapValues((task) => task).values(),
+  mapValues: (rdd) =>
+    rdd
+      .keyBy(tools.key)
+      .mapValues((task) => task)
+      .values(),
   zipWithIndex: (rdd) => rdd.zipWithIndex().keys(),
   coalesce: (rdd) => rdd.coalesce(1),
   union: (rdd) => rdd.union(rdd),
@@ -53,8 +57,16 @@ const storing: Steps = {
   repartition: (rdd) => rdd.repartition(2),
   sortBy: (rdd) => rdd.sortBy((task) => task.name.trim()),
   groupBy: (rdd) => rdd.groupBy((task) => task.id % 2).flatMap(([, tasks]) => tasks),
-  reduceByKey: (rdd) => rdd.keyBy((task) => task.id % 4).reduceByKey((left) => left).values(),
-  join: (rdd) => rdd.keyBy((task) => task.name).join(rdd.keyBy((task) => task.name)).map(([, [left]]) => left),
+  reduceByKey: (rdd) =>
+    rdd
+      .keyBy((task) => task.id % 4)
+      .reduceByKey((left) => left)
+      .values(),
+  join: (rdd) =>
+    rdd
+      .keyBy((task) => task.name)
+      .join(rdd.keyBy((task) => task.name))
+      .map(([, [left]]) => left),
 };
 const changing: Steps = {
   assign: (rdd) => rdd.map((task) => ((task.name += "!"), task)),
@@ -68,7 +80,8 @@ const actions: Readonly<Record<string, (rdd: Tasks) => Promise<Task[]>>> = {
   take: (rdd) => rdd.take(3),
   top: (rdd) => rdd.top(2, (task) => task.id),
   takeSample: (rdd) => rdd.takeSample(2, 1),
-  reduce: async (rdd) => ((await rdd.isEmpty()) ? [] : [await rdd.reduce((left, right) => (left.id > right.id ? left : right))]),
+  reduce: async (rdd) =>
+    (await rdd.isEmpty()) ? [] : [await rdd.reduce((left, right) => (left.id > right.id ? left : right))],
 };
 
 const { createContext } = (await import(process.argv[2]!)) as typeof Dataset;
@@ -77,8 +90,15 @@ for (let seed = 0; seed < Number(process.argv[3]); seed += 1) {
   const prng = createPrng(seed);
   const pick = <T>(all: Readonly<Record<string, T>>): [string, T] =>
     Object.entries(all)[Math.floor(prng.nextUnit() * Object.keys(all).length)]!;
-  const all = [3, 1, 4, 2, 5, 6].map((id): Task => ({ id, name: ` t${id}`, status: id % 3 ? Status.open : Status.done, tags: ["b", "a"] }));
-  const steps = Array.from({ length: 1 + (seed % 5) }, () => pick({ ...reading, ...storing, ...(seed % 2 ? changing : comparing) }));
+  const all = [3, 1, 4, 2, 5, 6].map((id): Task => ({
+    id,
+    name: ` t${id}`,
+    status: id % 3 ? Status.open : Status.done,
+    tags: ["b", "a"],
+  }));
+  const steps = Array.from({ length: 1 + (seed % 5) }, () =>
+    pick({ ...reading, ...storing, ...(seed % 2 ? changing : comparing) }),
+  );
   const [actionName, action] = pick(actions);
   const tutti = createContext();
   const rdd = steps.reduce((input, [, step]) => step(input, all), tutti.parallelize(all, { partitionCount: 2 }));

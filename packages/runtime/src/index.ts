@@ -22,7 +22,7 @@ export type {
 } from "./calls/submitter.ts";
 export { createInProcessExecutor } from "./executor/in-process.ts";
 export { createThreadExecutor, type ThreadExecutorOptions } from "./executor/threads.ts";
-export type { EventSource, Executor, JobResult, RunOptions } from "./executor/executor.ts";
+export type { CloseOptions, EventSource, Executor, JobResult, RunOptions } from "./executor/executor.ts";
 export { traceJobs, type TraceJobsOptions } from "./telemetry/trace-jobs.ts";
 export { showProgress, type ProgressStream } from "./progress/show-progress.ts";
 export type { JobEvents, JobFailure, StageOutline, TaskMeasures } from "./core/job-events.ts";

@@ -10,6 +10,7 @@ import { jsonOf } from "../formats/text/json-text.ts";
 import type { Struct } from "../frame/columns/schema.ts";
 import type { ActionOptions, Histogram, RddCollectOptions, SavedFiles } from "./actions.ts";
 import { addToSketch, emptySketch, estimateDistinct, mergeSketches } from "./distinct-sketch.ts";
+import { holdsParts } from "./holds-parts.ts";
 import { binOf, boundsOf, checkBounds } from "./histogram.ts";
 import { canonicalKey } from "./key.ts";
 import { drawLineage, sourcesOf } from "./lineage.ts";
@@ -353,26 +354,40 @@ export class ActionsHandle extends PairTransformationsHandle {
     { nameOf = partName, beforeCommit }: SaveHooks = {},
   ): Promise<SavedFiles> {
     const { directory } = sink;
-    const written = await runChanging(options?.signal, (scope) =>
-      writeDirectory(
-        withLocator(this.host.locator, () => locate(directory, options?.signal)),
-        "errorIfExists",
-        async (pending) => {
-          const result = await this.runJob(name, { sink: { ...sink, directory: pending }, options, parent: scope });
-          beforeCommit?.();
-          // These are the attempts that count.
-          const files = result.partitions.flat() as WrittenPart[];
-          const removeEarlier = this.host.executor().isDetached
-            ? await adoptParts(files, pending, scope.signal)
-            : undefined;
-          const parts = files.map(([attempt], index) => ({ attempt, kind: "file", name: nameOf(index) }) as const);
-          return { parts, rowCount: sumOf(files.map(([, count]) => count)), stages: result.stages, removeEarlier };
-        },
-        scope,
-      ),
-    );
+    const { isDetached = false, earlierResult } = this.host.executor();
+    const run = async (pending: string, parent: QueryScope) => {
+      const result = await this.runJob(name, {
+        sink: { ...sink, directory: pending, hasDigest: isDetached },
+        options,
+        parent,
+      });
+      beforeCommit?.();
+      // These are the attempts that count.
+      const files = result.partitions.flat() as WrittenPart[];
+      const parts = files.map(([attempt], index) => ({ attempt, kind: "file", name: nameOf(index) }) as const);
+      return { files, parts, rowCount: sumOf(files.map(([, count]) => count)), stages: result.stages };
+    };
+    let removeEarlier: (() => Promise<void>) | undefined;
+    const written = await runChanging(options?.signal, async (scope) => {
+      const { signal } = scope;
+      const output = withLocator(this.host.locator, () => locate(directory, options?.signal));
+      const write = async (pending: string): ReturnType<typeof run> => {
+        const made = await run(pending, scope);
+        if (isDetached) removeEarlier = await adoptParts(made.files, pending, signal);
+        return made;
+      };
+      if (earlierResult !== undefined && (await output.files.look(output.path)) !== undefined) {
+        const earlier = (await earlierResult({ signal, timeoutMs: options?.timeoutMs }))?.partitions.flat() as
+          | WrittenPart[]
+          | undefined;
+        // An earlier run has committed this job. Asking for it again warns, and keeps the numbers of the later jobs.
+        if (earlier !== undefined && (await holdsParts(output, earlier, { nameOf, signal })))
+          return await run(earlier[0]?.[2] ?? directory, scope);
+      }
+      return await writeDirectory(output, "errorIfExists", write, scope);
+    });
     assert(written !== undefined, "a write that may not replace its output writes it or fails");
-    const { parts, rowCount, stages, removeEarlier } = written;
+    const { parts, rowCount, stages } = written;
     if (removeEarlier !== undefined) await cleanUp(removeEarlier());
     return { directory, partCount: parts.length, rowCount, stages };
   }

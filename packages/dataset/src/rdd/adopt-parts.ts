@@ -3,8 +3,8 @@ import { DatasetError } from "../base/dataset-error.ts";
 import { copyFile } from "../files/copy-file.ts";
 import { entryName, locate } from "../files/location.ts";
 
-/** The result of a task that has written a part. Stored results of 0.1.3 lack the directory. */
-export type WrittenPart = readonly [attempt: string, rowCount: number, directory?: string];
+/** The result of a task that has written a part. Stored results of 0.1.3 lack the directory, and those of 0.1.4 the SHA-256. */
+export type WrittenPart = readonly [attempt: string, rowCount: number, directory?: string, digest?: string];
 
 /**
  * Brings the parts of a detached job from the pending directory of an earlier driver into this driver's. They are copied, so that a third

@@ -1,3 +1,4 @@
+import { createHash } from "node:crypto";
 import type { TaskContext, TaskOutput } from "@tutti/runtime";
 import { showValue } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
@@ -44,7 +45,7 @@ export async function openOutput(sink: Sink, context: TaskContext, signal: Abort
       return fileOutput(
         await openPartFile(sink.directory, context, signal),
         sink.as === "text" ? encodeLines : encodeBlock,
-        sink.directory,
+        sink,
       );
     case "frame": {
       const { append, ...output } =
@@ -142,16 +143,20 @@ function reduceOutput({ fn, initial }: Extract<Sink, { kind: "reduce" }>, contex
 function fileOutput(
   file: PartFile,
   encode: (rows: readonly unknown[]) => string | Uint8Array,
-  directory: string,
+  { directory, hasDigest }: Extract<Sink, { kind: "file" }>,
 ): OpenOutput {
+  const hash = hasDigest === true ? createHash("sha256") : undefined;
   let rowCount = 0;
   return {
     ...draining(async (rows) => {
       rowCount += rows.length;
-      if (rows.length > 0) await file.append(encode(rows));
+      if (rows.length === 0) return;
+      const content = encode(rows);
+      hash?.update(content);
+      await file.append(content);
     }),
     async finish() {
-      return { slices: [[[await file.finish(), rowCount, directory]]], rowCount };
+      return { slices: [[[await file.finish(), rowCount, directory, hash?.digest("hex")]]], rowCount };
     },
     release: () => file.close(),
   };

@@ -113,8 +113,8 @@ export type Sink =
   | FrameSink
   /** `initial` must be plain data. Without it, the first row is the initial value. */
   | { readonly kind: "reduce"; readonly fn: number; readonly initial?: { readonly value: unknown } }
-  /** Writes a part file into a directory that is not yet visible. */
-  | { readonly kind: "file"; readonly as: "text" | "objects"; readonly directory: string }
+  /** Writes a part file into a directory that is not yet visible. `hasDigest`: the result has the hash of the file. */
+  | { readonly kind: "file"; readonly as: "text" | "objects"; readonly directory: string; readonly hasDigest?: boolean }
   /** Combines the pairs of a key, and distributes them by the hash of the key. */
   | {
       readonly kind: "combine";

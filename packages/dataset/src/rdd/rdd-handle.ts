@@ -23,7 +23,7 @@ import type { Rdd } from "./rdd.ts";
 /** The part of an executor that runs jobs. */
 export type JobRunner = Pick<
   Executor,
-  "run" | "release" | "slotCount" | "isRemote" | "isDetached" | "sharesRows" | "events"
+  "run" | "release" | "slotCount" | "isRemote" | "isDetached" | "earlierResult" | "sharesRows" | "events"
 >;
 
 /** The parts of the context that RDDs use. */

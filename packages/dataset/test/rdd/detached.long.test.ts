@@ -1,4 +1,4 @@
-import { readdirSync } from "node:fs";
+import { readdirSync, writeFileSync } from "node:fs";
 import { collectWarnings } from "@tutti/testkit";
 import { afterEach, expect, test } from "vitest";
 import { startLocalCluster, type LocalCluster } from "../../../runtime/test/cluster/local-cluster.ts";
@@ -71,5 +71,32 @@ test("a second driver commits the files of a detached job, and says that it reus
       void save({ ...first, run: (job) => new Promise(() => void first.run(job).then(stopped, failed)) }).catch(failed),
   );
   expect(await collectWarnings(() => save(second))).toContainEqual(expect.stringMatching(/"save".* reuses .* s ago/));
-  expect([await local.textFile(`${directory}/out`).collect(), readdirSync(directory)]).toEqual([["a", "b"], ["out"]]);
+  expect([
+    await local.textFile(`${directory}/out`).collect(),
+    readdirSync(directory).filter((name) => name !== "again"),
+  ]).toEqual([["a", "b"], ["out"]]);
+});
+
+test("a restarted program gets past a save only if the directory has the files of its job", async () => {
+  cluster = await startLocalCluster({ workerCount: 1 });
+  const driver = await cluster.comeBack();
+  const program = async (name: string): Promise<unknown> => {
+    const tutti = createContext({ executor: driver.detachedAs(name), ownsExecutor: false });
+    const { rowCount } = await tutti
+      .parallelize(["a", "b"], { partitionCount: 3 })
+      .saveAsTextFile(`${directory}/again`);
+    return [
+      rowCount,
+      await tutti
+        .range(4)
+        .map(() => Math.random())
+        .sum(),
+    ];
+  };
+  const first = await program("night");
+  const warnings = await collectWarnings(async () => expect(await program("night")).toEqual(first));
+  expect(warnings.filter((one) => one.includes("reuses"))).toHaveLength(2);
+  await expect(program("another night")).rejects.toMatchObject({ code: "output-exists" });
+  writeFileSync(`${directory}/again/part-00002`, "c\n");
+  await expect(program("night")).rejects.toMatchObject({ code: "output-exists" });
 });

@@ -8,6 +8,7 @@ import type { Call, CallAnswer, CallLane, RunningBatch } from "./call-lane.ts";
 import { checkTravels } from "../codec/serialized-values.ts";
 import type { CallNote } from "./call-notes.ts";
 import { claimTransfers } from "./moved.ts";
+import { OpenWork } from "./open-work.ts";
 import type { CallOptions } from "./submitter.ts";
 
 /** Maximum number of waiting and running calls. Each takes some hundred bytes and its arguments. */
@@ -49,6 +50,7 @@ export interface StartedCall {
 }
 
 export interface CallLoop<Code> {
+  readonly work: OpenWork;
   /** Queues a call. */
   start(call: NewCall<Code>, options: Pick<CallOptions, "attemptsMax" | "retriesMax" | "onTaskProgress">): StartedCall;
   /** Ends all calls with `executor-closed`. */
@@ -206,6 +208,7 @@ export function createCallLoop<Code>(lane: CallLane<Code>, emitter: EventEmitter
   };
 
   return {
+    work: new OpenWork(),
     start({ code, args, index, overlapGroup }, { attemptsMax = defaultAttemptsMax, retriesMax = 0, onTaskProgress }) {
       if (isClosed) throw new RuntimeError("executor-closed", "the executor is closed");
       for (const arg of args) checkTravels(arg, lane);

@@ -34,15 +34,25 @@ export function createSubmitter<Code>(
   options: CallOptions = {},
 ): Submitter {
   checkValues(options);
+  const accept = (fn: AnyFunction): Code => {
+    loop.work.checkOpen();
+    const code = lane.prepare(fn);
+    loop.work.enter();
+    return code;
+  };
+  const release = (code: Code): void => {
+    lane.forget(code);
+    loop.work.leave();
+  };
   return {
     async submit(fn, ...args) {
       checkFunction("submit", fn);
-      const code = lane.prepare(fn as AnyFunction);
+      const code = accept(fn as AnyFunction);
       try {
         const ready = args.some(isThenable) ? await Promise.all(args) : args;
         return (await endOf(loop.start({ code, args: ready, index: 0 }, options), options)) as never;
       } finally {
-        lane.forget(code);
+        release(code);
       }
     },
     async map(items, fn, mapOptions = {}) {
@@ -52,7 +62,7 @@ export function createSubmitter<Code>(
       checkValues(mapOptions);
       const own = { ...options, ...mapOptions };
       const overlapGroup = mapOptions.concurrency === undefined ? undefined : own;
-      const code = lane.prepare(fn as AnyFunction);
+      const code = accept(fn as AnyFunction);
       try {
         return (await mapItems(items, {
           signal: own.signal,
@@ -65,7 +75,7 @@ export function createSubmitter<Code>(
           },
         })) as never;
       } finally {
-        lane.forget(code);
+        release(code);
       }
     },
     withOptions: (more) => {

@@ -46,7 +46,7 @@ export function createExecutorFrom<Block, Code>(parts: ExecutorParts<Block, Code
       emitter.emit("keptLost", { key, atMs: performance.now() });
     }),
   );
-  const close = async (): Promise<void> => {
+  const end = async (): Promise<void> => {
     closing.abort();
     callLoop.close();
     await Promise.all([parts.close(), Promise.allSettled(running)]);
@@ -65,7 +65,7 @@ export function createExecutorFrom<Block, Code>(parts: ExecutorParts<Block, Code
       jobCount += 1;
       const { speculation } = parts;
       const run = { ...options, jobId: jobCount, emitter, closing: closing.signal, speculation, kept };
-      const result = runJob(job, parts.openLane(job), run);
+      const result = callLoop.work.during(() => runJob(job, parts.openLane(job), run));
       running.add(result);
       try {
         return await result;
@@ -77,8 +77,8 @@ export function createExecutorFrom<Block, Code>(parts: ExecutorParts<Block, Code
       for (const { slices } of kept.get(key) ?? []) parts.drop(slices.flat());
       kept.delete(key);
     },
-    close,
-    [Symbol.asyncDispose]: close,
+    close: (options) => callLoop.work.close(options, end),
+    [Symbol.asyncDispose]: () => callLoop.work.close(undefined, end),
   };
 }
 

@@ -19,6 +19,15 @@ export interface RunOptions {
   readonly timeoutMs?: number | undefined;
 }
 
+/** Options of {@link Executor.close}. */
+export interface CloseOptions {
+  /**
+   * How long the calls, maps and jobs that are running or queued may take to finish. New ones are rejected at once. Default: 0.
+   * piscina: `closeTimeout`.
+   */
+  readonly drainMs?: number | undefined;
+}
+
 /** Result of a job. */
 export interface JobResult {
   /** Rows of the result stage: one array for each partition that ran, in partition order. */
@@ -62,6 +71,11 @@ export interface Executor extends Submitter, AsyncDisposable {
    * @internal
    */
   readonly isDetached?: boolean;
+  /**
+   * Returns the result of the earlier job that the next job of a detached executor would reuse. undefined: there is none.
+   * @internal
+   */
+  readonly earlierResult?: (options: RunOptions) => Promise<JobResult | undefined>;
   /**
    * True if tasks run in this thread, and get the stored rows themselves.
    * @internal
@@ -107,10 +121,14 @@ export interface Executor extends Submitter, AsyncDisposable {
   readonly reportStream?: (report: StreamReport) => void;
   /**
    * Ends running jobs and calls with `executor-closed`, and frees everything. Further calls do nothing.
+   * @param options With `drainMs`, it first waits for the accepted work. Another `close()` ends that wait.
+   * @throws `invalid-argument` for a negative `drainMs`.
    * @example
-   * await executor.close();
+   * const queued = executor.map([1, 2, 3], (x) => x * 2);
+   * await executor.close({ drainMs: 30_000 });
+   * await queued; // => [2, 4, 6]
    * await executor.submit(() => 1).catch((error: RuntimeError) => error.code);
    * // => "executor-closed"
    */
-  close(): Promise<void>;
+  close(options?: CloseOptions): Promise<void>;
 }

@@ -13,6 +13,8 @@ async function refusal(call: Promise<unknown>): Promise<RuntimeError> {
   throw new Error(String(thrown), { cause: thrown });
 }
 
+declare const tuttiWindow: { readonly name: string } | undefined;
+
 const add = (a: number, b: number): number => a + b;
 
 describe.each([
@@ -33,6 +35,32 @@ describe.each([
     expect(await executor.submit(() => undefined)).toBeUndefined();
     expect(await executor.submit((x: Map<string, bigint>) => x.get("a"), new Map([["a", 1n]]))).toBe(1n);
     expect(await executor.submit(square, 4)).toBe(16);
+  });
+
+  test("a global that a function tests with typeof may be missing", async () => {
+    expect(await executor.submit(() => (typeof tuttiWindow === "undefined" ? "server" : tuttiWindow.name))).toBe(
+      "server",
+    );
+  });
+
+  test("close with drainMs finishes accepted calls and maps, and rejects new ones", async () => {
+    const own = createExecutor({ threads });
+    const items = Array.from({ length: 500 }, (_, index) => index);
+    const accepted = Promise.all([own.map(items, square), own.submit(add, Promise.resolve(1), 2)]);
+    const closed = own.close({ drainMs: Infinity });
+    expect((await refusal(own.submit(add, 1, 2))).code).toBe("executor-closed");
+    expect(await accepted).toEqual([items.map(square), 3]);
+    await closed;
+  });
+
+  test.each([
+    ["its deadline", 20],
+    ["another close", Infinity],
+  ])("the wait of close ends with %s", async (_, drainMs) => {
+    const own = createExecutor({ threads });
+    const endless = refusal(own.submit(() => new Promise(() => {})));
+    await Promise.all([own.close({ drainMs }), drainMs === Infinity && own.close()]);
+    expect((await endless).code).toBe("executor-closed");
   });
 
   test("a function sees the variables as they were when it was submitted", async () => {

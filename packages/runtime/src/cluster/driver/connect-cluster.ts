@@ -185,12 +185,12 @@ export async function connectCluster(coord: string, options: ConnectClusterOptio
     events: emitter,
     run: (job, limits) => {
       checkRunOptions("executor.run", limits);
-      return run(job, limits);
+      return calls.work.during(() => run(job, limits));
     },
     release: (key) => connection.release(key),
     reportStream: (report) => connection.reportStream(report),
-    close,
-    [Symbol.asyncDispose]: close,
+    close: (limits) => calls.work.close(limits, close),
+    [Symbol.asyncDispose]: () => calls.work.close(undefined, close),
   });
   const executor = executorWith(async (job, run = {}) => {
     checkJob(job);
@@ -216,7 +216,13 @@ export async function connectCluster(coord: string, options: ConnectClusterOptio
         for (const text of reuses) withLogger(options.logger, () => warnOnce("TUTTI_STALE_DATA", text));
         return await attach(id, run);
       });
-      return Object.assign(executor, { isDetached: true });
+      const earlierResult: Executor["earlierResult"] = (run) =>
+        attach(`${name}/${jobCount + 1}`, run).catch((thrown: unknown) => {
+          if (run.signal?.aborted === true) throw thrown;
+          // The job is unknown, has failed, or its result has expired.
+          return undefined;
+        });
+      return Object.assign(executor, { isDetached: true, earlierResult });
     },
   });
 }

@@ -125,9 +125,11 @@ class Detached implements DetachedJobs {
     }
   }
 
-  async attach(connection: DriverConnection, request: string, job: string): Promise<void> {
+  /** `name`: that of the job, or of the request that has started it. */
+  async attach(connection: DriverConnection, request: string, name: string): Promise<void> {
     const { log, blobs } = this.#parts;
-    const logged = log.state.jobs.get(job);
+    const logged = log.state.jobs.get(name) ?? [...log.state.jobs.values()].find((one) => one.request === name);
+    const job = logged?.job ?? name;
     if (logged !== undefined && logged.body !== undefined && logged.end === undefined) {
       const listeners = this.#listeners.get(job) ?? new Map<string, DriverConnection>();
       this.#listeners.set(job, listeners.set(request, connection));

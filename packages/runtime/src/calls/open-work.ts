@@ -1,0 +1,51 @@
+import { checkOptions, showValue } from "@tutti/stdx";
+import type { CloseOptions } from "../executor/executor.ts";
+import { RuntimeError } from "../runtime-error.ts";
+
+/** Counts the calls, maps and jobs that an executor has accepted, so that `close` can wait for them. */
+export class OpenWork {
+  #count = 0;
+  #isClosing = false;
+  #idle: PromiseWithResolvers<void> | undefined;
+
+  checkOpen(): void {
+    if (this.#isClosing) throw new RuntimeError("executor-closed", "the executor is closed");
+  }
+
+  enter(): void {
+    this.#count += 1;
+  }
+
+  leave(): void {
+    this.#count -= 1;
+    if (this.#count === 0) this.#idle?.resolve();
+  }
+
+  async during<T>(work: () => Promise<T>): Promise<T> {
+    this.checkOpen();
+    this.enter();
+    try {
+      return await work();
+    } finally {
+      this.leave();
+    }
+  }
+
+  /** Rejects new work, and calls `end` when the accepted work has ended or its time is up. Without `drainMs`, that is at once. */
+  async close(options: CloseOptions | undefined, end: () => Promise<void>): Promise<void> {
+    // `close` may be a listener that gets the name of a signal.
+    if (typeof options !== "string") checkOptions("executor.close", options, { drainMs: true }, { bare: "drainMs" });
+    const drainMs = options?.drainMs ?? 0;
+    if (typeof drainMs !== "number" || !(drainMs >= 0))
+      throw new RuntimeError("invalid-argument", `drainMs must be a non-negative number, got ${showValue(drainMs)}`);
+    this.#isClosing = true;
+    if (drainMs > 0 && this.#count > 0) {
+      const idle = (this.#idle ??= Promise.withResolvers());
+      const timer = setTimeout(idle.resolve, Math.min(drainMs, 2 ** 31 - 1));
+      await idle.promise;
+      clearTimeout(timer);
+    }
+    this.#idle?.resolve();
+    await end();
+  }
+}
