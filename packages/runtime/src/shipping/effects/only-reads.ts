@@ -6,7 +6,7 @@ import { threadInspector, variableIn, type LiveScope } from "../closure/inspecto
 import { intrinsicPathOf, isStandardGlobal } from "../closure/intrinsics.ts";
 import { fileOf, isOwnFile } from "../project/project-paths.ts";
 import { isReadingName } from "./builtin-names.ts";
-import { elementsOf, valuesAt, type Held } from "./path-values.ts";
+import { elementsOf, firstItems, valuesAt, type Held } from "./path-values.ts";
 import { effectsOfText, type PathUse } from "./text-effects.ts";
 
 /** Functions of our packages that change only objects of their own, which their text does not show. */
@@ -172,7 +172,7 @@ function isData(value: unknown): boolean {
 }
 
 function hasObjectKeys(value: unknown): boolean {
-  if (types.isMap(value)) return value.keys().take(objectsMax).some(isData);
+  if (types.isMap(value)) return firstItems(value.keys()).some(isData);
   if (types.isWeakMap(value) || types.isWeakSet(value)) return true;
   return (Array.isArray(value) || types.isSet(value)) && elementsOf(value).some((one) => isData(one.value));
 }

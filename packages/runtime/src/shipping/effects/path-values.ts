@@ -58,18 +58,19 @@ function hasPlainGetters(holder: object): boolean {
 /** Returns the elements of a collection, with the entries of a Map, or the properties and methods of another object. */
 export function elementsOf(holder: unknown): readonly Held[] {
   if (Object(holder) !== holder || ArrayBuffer.isView(holder)) return [];
-  if (Array.isArray(holder)) return holder.slice(0, elementsMax).flatMap((value: unknown) => [{ value, holder }]);
-  if (types.isSet(holder))
-    return Array.from(Set.prototype.values.call(holder).take(elementsMax), (value) => ({ value }));
-  if (types.isMap(holder))
-    return [...Map.prototype.entries.call(holder).take(elementsMax)].flatMap((entry) => [
-      { value: entry[1] },
-      { value: entry },
-    ]);
+  if (Array.isArray(holder) || types.isSet(holder))
+    return firstItems<unknown>(holder).map((value) => ({ value, holder }));
+  if (types.isMap(holder)) return firstItems(holder).flatMap((entry) => [{ value: entry[1] }, { value: entry }]);
   const keys: (string | symbol)[] = [];
   for (let at = holder as object | null; at !== null && !types.isProxy(at); at = Object.getPrototypeOf(at)) {
     if (intrinsicPathOf(at)?.path.at(-1) === "prototype") break;
     keys.push(...Reflect.ownKeys(at).slice(0, elementsMax));
   }
   return keys.filter((key) => key !== "constructor").map((key) => memberOf(holder, key));
+}
+
+export function firstItems<T>(items: Iterable<T>): readonly T[] {
+  const first: T[] = [];
+  for (const item of items) if (first.push(item) === elementsMax) break;
+  return first;
 }
