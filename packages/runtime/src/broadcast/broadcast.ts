@@ -1,4 +1,3 @@
-import { randomUUID } from "node:crypto";
 import { RuntimeError } from "../runtime-error.ts";
 import { decodePayload, encodePayload, type BroadcastPayload } from "./payload.ts";
 
@@ -75,7 +74,8 @@ export function broadcast<T>(value: T): Broadcast<T> {
     },
   });
   states.set(made, {
-    shipment: { id: randomUUID(), payload: encodePayload(value) },
+    // An import of node:crypto would delay the start of each thread.
+    shipment: { id: crypto.randomUUID(), payload: encodePayload(value) },
     onRelease(listener) {
       listeners.add(listener);
       return () => listeners.delete(listener);

@@ -1,3 +1,4 @@
+import type { TravelRules } from "../codec/serialized-values.ts";
 import type { AnyFunction } from "../core/job.ts";
 import type { BatchPlace } from "./batch-leases.ts";
 import type { CallNote, WantedNotes } from "./call-notes.ts";
@@ -37,13 +38,11 @@ export interface RunningBatch {
 }
 
 /** Connects calls to workers. The lane decides in which form it sends functions. */
-export interface CallLane<Code> {
-  /** True if arguments and results are serialized. */
-  readonly isSerialized: boolean;
+export interface CallLane<Code> extends TravelRules {
   /** Current number of batches that may run at once. At least 1. */
   readonly slotCount: () => number;
-  /** Captures a function as it is now. Throws `cannot-travel`. */
-  prepare(fn: AnyFunction): Code;
+  /** Captures a function as it is now. `isSingle`: it is for one call. Throws `cannot-travel`. */
+  prepare(fn: AnyFunction, isSingle?: boolean): Code;
   /** Makes the workers forget a function. */
   forget(code: Code): void;
   /** Returns how many of the first calls one batch can hold: at least 1. undefined: batches have no limit of bytes. */

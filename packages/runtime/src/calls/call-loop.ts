@@ -20,6 +20,12 @@ const defaultAttemptsMax = 4;
 /** A canceled call that does not end within this time loses its thread. */
 const stopGraceMs = 1_000;
 
+/** After this many calls of one function, its measured duration predicts that of the next ones. */
+const steadyCountMin = 256;
+
+/** Fake timers of tests may replace `nextTick` later. */
+const afterMicrotasks: (run: () => void) => void = process.nextTick.bind(process);
+
 /** A call to start. */
 export interface NewCall<Code> {
   readonly code: Code;
@@ -66,19 +72,23 @@ export function createCallLoop<Code>(lane: CallLane<Code>, emitter: EventEmitter
   const slots = new Set<Slot>();
   let batchCount = 0;
   let callCount = 0;
+  /** The id of the last call of each function. */
+  const lastIds = new WeakMap<object, number>();
+  /** Number of calls in a row that had the same function. */
+  let repeatCount = 0;
   let isClosed = false;
   let isWaking = false;
 
   /** Starts batches after the current turn, so that calls of one turn go together. */
-  const wake = (): void => {
+  const wake = (defer: (run: () => void) => void = queueMicrotask): void => {
     if (isWaking) return;
     isWaking = true;
-    queueMicrotask(() => {
+    defer(() => {
       isWaking = false;
       for (;;) {
         const isFree = slots.size < lane.slotCount();
         const shared = isFree ? undefined : waitingSlot();
-        const batch = isFree || shared !== undefined ? queue.next() : undefined;
+        const batch = isFree || shared !== undefined ? queue.next(repeatCount > steadyCountMin) : undefined;
         if (batch === undefined) return;
         launch(batch, shared);
       }
@@ -137,7 +147,12 @@ export function createCallLoop<Code>(lane: CallLane<Code>, emitter: EventEmitter
         const ran = queue.shorten(batch, answers.length);
         finish(ran, ranMs);
         for (const [index, call] of ran.calls.entries()) settleOne(call, answers[index]);
-        wake();
+        // Callers of short calls often submit the next ones at once, which then join the batch.
+        wake(
+          repeatCount > steadyCountMin && answers.length > 1 && ranMs !== undefined && ranMs < 1
+            ? afterMicrotasks
+            : undefined,
+        );
       },
       (thrown: unknown) => {
         finish(batch, undefined);
@@ -214,16 +229,22 @@ export function createCallLoop<Code>(lane: CallLane<Code>, emitter: EventEmitter
       for (const arg of args) checkTravels(arg, lane);
       const transfers = claimTransfers(args);
       const id = callCount++;
+      repeatCount = lastIds.get(code as object) === id - 1 ? repeatCount + 1 : 0;
+      lastIds.set(code as object, id);
       // A moved buffer is not available for a second attempt.
-      const limits = transfers.length === 0 ? { attemptsMax, retriesMax } : { attemptsMax: 1, retriesMax: 0 };
-      if (!queue.add({ id, ...limits, overlapGroup })) {
+      const queued =
+        transfers.length === 0
+          ? { id, attemptsMax, retriesMax, overlapGroup }
+          : { id, attemptsMax: 1, retriesMax: 0, overlapGroup };
+      if (!queue.add(queued)) {
         throw new RuntimeError(
           "queue-full",
           `too many pending calls (limit ${callsMax}); await some before submitting more`,
         );
       }
       const done = Promise.withResolvers<unknown>();
-      const [wantsWaiting, wantsProgress] = [overlapGroup !== undefined, onTaskProgress !== undefined];
+      const wantsWaiting = overlapGroup !== undefined;
+      const wantsProgress = onTaskProgress !== undefined;
       open.set(id, { code, args, index, overlapGroup, transfers, done, onTaskProgress, wantsWaiting, wantsProgress });
       wake();
       return { result: done.promise, cancel: (error) => cancel(id, error) };

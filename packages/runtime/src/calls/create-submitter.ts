@@ -34,9 +34,9 @@ export function createSubmitter<Code>(
   options: CallOptions = {},
 ): Submitter {
   checkValues(options);
-  const accept = (fn: AnyFunction): Code => {
+  const accept = (fn: AnyFunction, isSingle: boolean): Code => {
     loop.work.checkOpen();
-    const code = lane.prepare(fn);
+    const code = lane.prepare(fn, isSingle);
     loop.work.enter();
     return code;
   };
@@ -47,7 +47,7 @@ export function createSubmitter<Code>(
   return {
     async submit(fn, ...args) {
       checkFunction("submit", fn);
-      const code = accept(fn as AnyFunction);
+      const code = accept(fn as AnyFunction, true);
       try {
         const ready = args.some(isThenable) ? await Promise.all(args) : args;
         return (await endOf(loop.start({ code, args: ready, index: 0 }, options), options)) as never;
@@ -62,7 +62,7 @@ export function createSubmitter<Code>(
       checkValues(mapOptions);
       const own = { ...options, ...mapOptions };
       const overlapGroup = mapOptions.concurrency === undefined ? undefined : own;
-      const code = accept(fn as AnyFunction);
+      const code = accept(fn as AnyFunction, false);
       try {
         return (await mapItems(items, {
           signal: own.signal,
@@ -86,8 +86,11 @@ export function createSubmitter<Code>(
 }
 
 /** Resolves to the result of a call, or rejects when a signal or time limit ends it. */
-async function endOf({ result, cancel }: StartedCall, { signal, timeoutMs }: CallOptions): Promise<unknown> {
-  if (signal === undefined && timeoutMs === undefined) return await result;
+function endOf(started: StartedCall, limits: CallOptions): Promise<unknown> {
+  return limits.signal === undefined && limits.timeoutMs === undefined ? started.result : limitedEndOf(started, limits);
+}
+
+async function limitedEndOf({ result, cancel }: StartedCall, { signal, timeoutMs }: CallOptions): Promise<unknown> {
   let stop: (() => void) | undefined;
   try {
     stop = followSignals({ signal, timeoutMs }, cancel);

@@ -1,4 +1,7 @@
-import { captureWithState, type SentClosures } from "../shipping/closure/capture.ts";
+import { serialize } from "node:v8";
+import { encodeClosures, isConstant, readClosures, type SentClosures } from "../shipping/closure/capture.ts";
+import { splitGraph, type CapturedValues } from "../shipping/closure/template.ts";
+import type { ExpectedState } from "../shipping/state/expected-state.ts";
 import type { StateWatch } from "../shipping/state/state-watch.ts";
 import type { AnyFunction } from "../core/job.ts";
 import type { CallLane } from "./call-lane.ts";
@@ -9,10 +12,12 @@ const keptFunctionsMax = 1000;
 /** A function in the form that workers get. */
 export interface SentFunction extends SentClosures {
   readonly key: string;
+  /** The values for one call. With them, the rest is a template that many calls share. */
+  readonly variables?: CapturedValues | undefined;
 }
 
 /**
- * Captures functions for calls. A function that closes over nothing is captured once. `forgetKeys` tells the workers
+ * Captures functions for calls. A function that closes over nothing is captured once, and the code of a single call is sent once. `forgetKeys` tells the workers
  * what to forget.
  */
 export function createFunctionTable(
@@ -25,11 +30,10 @@ export function createFunctionTable(
   const kept = new Map<string, SentFunction>();
   let functionCount = 0;
 
-  const keep = (captured: SentClosures): SentFunction => {
-    const content = Buffer.from(captured.bytes).toString("latin1");
+  const keep = (content: string, capture: () => SentClosures): SentFunction => {
     const present = kept.get(content);
     if (present !== undefined) return present;
-    const made: SentFunction = { key: `constant ${functionCount++}`, ...captured };
+    const made: SentFunction = { key: `constant ${functionCount++}`, ...capture(), isConstant: true };
     kept.set(content, made);
     const [oldest] = kept;
     if (kept.size > keptFunctionsMax && oldest !== undefined) {
@@ -40,17 +44,34 @@ export function createFunctionTable(
   };
 
   return {
-    prepare(fn) {
+    prepare(fn, isSingle) {
       const known = constants.get(fn);
       if (known?.state.isStale() === false) return known;
-      const captured = captureWithState([fn], watch);
-      if (!captured.isConstant) return { key: `function ${functionCount++}`, ...captured };
-      const made = keep(captured);
-      constants.set(fn, made);
-      return made;
+      const read = readClosures([fn], watch);
+      const { graph, state } = read;
+      if (isConstant(graph)) {
+        const captured = encodeClosures(read);
+        constants.set(
+          fn,
+          keep(Buffer.from(captured.bytes).toString("latin1"), () => captured),
+        );
+        return constants.get(fn)!;
+      }
+      const { template, variables } = (isSingle === true ? splitGraph(graph) : undefined) ?? {};
+      if (template === undefined) return { key: `function ${functionCount++}`, ...encodeClosures(read) };
+      const content = JSON.stringify(template) + textOf(state.expected);
+      return { ...keep(content, () => encodeClosures({ ...read, graph: template })), state, variables };
     },
-    forget({ key, isConstant }) {
-      if (!isConstant) forgetKeys([key]);
+    forget({ key, isConstant: isKept }) {
+      if (!isKept) forgetKeys([key]);
     },
   };
+}
+
+const texts = new WeakMap<object, string>();
+
+function textOf(expected: ExpectedState | undefined): string {
+  if (expected === undefined) return "";
+  if (!texts.has(expected)) texts.set(expected, serialize(expected).toString("latin1"));
+  return texts.get(expected)!;
 }

@@ -33,6 +33,7 @@ export function move<T extends Movable>(value: T): T {
 
 /** Returns the buffers of these values that were passed to `move`. */
 export function transfersOf(values: readonly unknown[]): ArrayBuffer[] {
+  if (!values.some((value) => moved.has(value as object))) return [];
   const buffers = new Set<ArrayBuffer>();
   for (const value of values) {
     if (typeof value !== "object" || value === null || !moved.has(value)) continue;
@@ -47,6 +48,7 @@ const claimed = new WeakSet<ArrayBuffer>();
 /** Like {@link transfersOf} for the arguments of a call. Throws if another call has one of the buffers. */
 export function claimTransfers(args: readonly unknown[]): ArrayBuffer[] {
   const buffers = transfersOf(args);
+  if (buffers.length === 0) return buffers;
   if (buffers.some((buffer) => claimed.has(buffer))) {
     throw new RuntimeError("invalid-argument", "a buffer was passed to move() twice; the first call owns it");
   }

@@ -10,9 +10,16 @@ import type { StateWatch } from "../shipping/state/state-watch.ts";
 /** Runs calls on the threads of a pool that jobs use, too. */
 export function createThreadCalls(pool: ThreadPool, slotCount: number, watch: StateWatch): CallLane<SentFunction> {
   const withThread = createBatchLeases({ ...pool, borrow: () => pool.borrow() });
+  const table = createFunctionTable(watch, (keys) => pool.forget(keys));
   return {
-    ...createFunctionTable(watch, (keys) => pool.forget(keys)),
+    ...table,
+    prepare(fn, isSingle) {
+      // The first capture takes about as long as the start of a thread.
+      pool.startOne();
+      return table.prepare(fn, isSingle);
+    },
     isSerialized: true,
+    checkedObjectsMax: 100,
     slotCount: () => slotCount,
     run: (batch, start) => runOnThread(withThread, batch, start),
   };
@@ -30,7 +37,10 @@ function runOnThread(
     if (isAbandoned) void thread.terminate();
     thread.updateEnv(batch.some(({ code }) => code.state.readsEnv));
     for (const { code } of batch) announce(thread, code);
-    const calls = batch.map((call) => sentCall(call.code.key, call));
+    const calls = batch.map((call) => {
+      const { key, variables } = call.code;
+      return variables === undefined ? sentCall(key, call) : { ...sentCall(key, call), variables };
+    });
     const transfers = batch.flatMap((call) => call.transfers);
     const { answers, ranMs } = await thread.runCalls({ calls, mayShrink: true }, transfers, noteReceiver(start));
     return { answers: receivedAnswers(answers), ranMs };
@@ -44,8 +54,10 @@ function runOnThread(
   };
 }
 
-function announce(thread: Thread, { key, bytes, broadcasts }: SentFunction): void {
+function announce(thread: Thread, { key, bytes, broadcasts, variables }: SentFunction): void {
   for (const broadcast of broadcasts) thread.share(broadcast);
-  const broadcastIds = broadcasts.map((one) => one.shipment.id);
-  thread.announce(key, () => ({ kind: "function", key, closures: bytes, broadcastIds }));
+  thread.announce(key, () => {
+    const broadcastIds = broadcasts.map((one) => one.shipment.id);
+    return { kind: "function", key, closures: bytes, broadcastIds, isTemplate: variables !== undefined };
+  });
 }

@@ -368,7 +368,7 @@ function readShared(reader: ByteReader, count: number): Float64Array[] {
 function writeSerialized(writer: ByteWriter, values: readonly unknown[]): void {
   const seen = new Set<object>();
   const instances: ValueInstances = new Map();
-  for (const value of values) refuseWhatWouldChange(value, seen, instances);
+  for (const value of values) refuseWhatWouldChange(value, seen, { instances });
   // The serializer keeps identity within one message, so the reader finds the instances without a search.
   const bytes = serialize(instances.size === 0 ? values : [values, instances]);
   writer.u8(instances.size === 0 ? tags.serialized : tags.serializedWithClasses);

@@ -4,20 +4,28 @@ import { isError } from "@tutti/stdx";
 import { RuntimeError } from "../runtime-error.ts";
 import { addInstance, type ValueInstances } from "./value-classes.ts";
 
+export interface TravelRules {
+  /** True if arguments and results are serialized. */
+  readonly isSerialized: boolean;
+  /** The check ends after this many objects, because the value is checked again when it is sent. Default: it checks all. */
+  readonly checkedObjectsMax?: number;
+}
+
 /**
  * Throws `cannot-travel` if V8's serializer would silently change the value. If the value `isSerialized`, it also throws for what the
  * serializer refuses, because that would fail a whole batch.
  */
-export function checkTravels(value: unknown, { isSerialized }: { readonly isSerialized: boolean }): void {
+export function checkTravels(value: unknown, { isSerialized, checkedObjectsMax: objectsMax }: TravelRules): void {
   if (typeof value === "function" || typeof value === "symbol" || (typeof value === "object" && value !== null)) {
     const seen = new Set<object>();
-    refuseWhatWouldChange(value, seen);
+    refuseWhatWouldChange(value, seen, { objectsMax });
     if (isSerialized) for (const part of seen) refuseUnserializable(part);
   }
 }
 
 function refuseUnserializable(part: object): void {
   if (types.isProxy(part)) throw cannotTravel("a Proxy");
+  if (Array.isArray(part)) return;
   const buffer = ArrayBuffer.isView(part) ? part.buffer : part;
   if (buffer instanceof ArrayBuffer && buffer.detached) {
     throw new RuntimeError("invalid-argument", "a buffer is detached, because it was already moved");
@@ -52,9 +60,16 @@ const restoredPrototypes: ReadonlySet<unknown> = new Set<unknown>([
  * Throws for classes, symbol keys and properties of errors, which V8's serializer drops silently. With `instances`, it collects
  * those of registered classes instead.
  */
-export function refuseWhatWouldChange(root: unknown, seen: Set<object>, instances?: ValueInstances): void {
+export function refuseWhatWouldChange(
+  root: unknown,
+  seen: Set<object>,
+  {
+    instances,
+    objectsMax = Infinity,
+  }: { readonly instances?: ValueInstances; readonly objectsMax?: number | undefined } = {},
+): void {
   const pending: unknown[] = [root];
-  while (pending.length > 0) {
+  while (pending.length > 0 && seen.size < objectsMax) {
     const value = pending.pop();
     if (typeof value === "function" || typeof value === "symbol")
       throw cannotTravel(`the ${typeof value} ${String(value)}`);
@@ -64,6 +79,12 @@ export function refuseWhatWouldChange(root: unknown, seen: Set<object>, instance
     if (!restoredPrototypes.has(prototype) && !(instances && addInstance(instances, value)))
       throw cannotTravel(`an instance of ${classNameOf(value)}`);
     if (Object.getOwnPropertySymbols(value).length > 0) throw cannotTravel("an object with symbol keys");
+    if (prototype === Object.prototype || prototype === Array.prototype) {
+      // The usual case has a path of its own, which takes half the time.
+      for (const part of Object.values(value) as unknown[])
+        if (typeof part !== "number" && typeof part !== "string") pending.push(part);
+      continue;
+    }
     if (isError(value) && Object.keys(value).length > 0) throw cannotTravel("an Error with own properties");
     if (value instanceof Map) for (const [key, item] of value) pending.push(key, item);
     else if (value instanceof Set) for (const item of value) pending.push(item);

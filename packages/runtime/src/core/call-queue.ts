@@ -3,6 +3,9 @@ import { ChurningMap } from "@tutti/stdx";
 /** Target duration of a batch. Sending then costs little beside it. */
 const batchMs = 2;
 
+/** Calls that take less time together are not divided among workers, because waking another one takes longer. */
+const undividedMs = 0.25;
+
 /** A lost worker makes each call of its batch run alone, so larger batches cost more then. */
 const batchCallsMax = 256;
 
@@ -45,8 +48,8 @@ export interface CallQueue {
   add(call: QueuedCall): boolean;
   /** Forgets a call. Its result is ignored. */
   remove(id: number): void;
-  /** Returns the next batch for a free worker. undefined: no call waits. */
-  next(): CallBatch | undefined;
+  /** Returns the next batch for a free worker. undefined: no call waits. `isSteady`: the calls are like the measured ones. */
+  next(isSteady?: boolean): CallBatch | undefined;
   /** Returns the group of the batch that `next` would return. undefined: it has none, or it must run alone. */
   nextOverlapGroup(): object | undefined;
   /** Returns the first calls of a batch. The others have not run, and take their places in the queue again. */
@@ -100,10 +103,12 @@ export function createCallQueue({ slotCount, callsMax }: CallQueueOptions): Call
     waiting = waiting.slice(head);
     head = 0;
   };
-  const sizeOfBatch = (): number => {
+  const sizeOfBatch = (isSteady: boolean): number => {
     if (meanMs === undefined) return 1;
     const fair = Math.ceil((returned.length + waiting.length - head) / Math.max(1, slotCount()));
-    return Math.max(1, Math.min(batchCallsMax, fair, Math.floor(batchMs / Math.max(meanMs, 1e-6))));
+    const perMs = 1 / Math.max(meanMs, 1e-6);
+    const wanted = isSteady ? Math.max(fair, Math.floor(undividedMs * perMs)) : fair;
+    return Math.max(1, Math.min(batchCallsMax, wanted, Math.floor(batchMs * perMs)));
   };
 
   return {
@@ -119,11 +124,11 @@ export function createCallQueue({ slotCount, callsMax }: CallQueueOptions): Call
       return true;
     },
     remove: (id) => void states.delete(id),
-    next() {
+    next(isSteady = false) {
       for (let id = suspects.shift(); id !== undefined; id = suspects.shift()) {
         if (states.has(id)) return { calls: [take(id)] };
       }
-      const size = sizeOfBatch();
+      const size = sizeOfBatch(isSteady);
       const calls: { id: number; attempt: number }[] = [];
       while (calls.length < size) {
         const id = nextWaiting();

@@ -1,37 +1,62 @@
 import { batchLateMs, type CallNote } from "../calls/call-notes.ts";
+import type { AnswerBoard } from "./answer-board.ts";
 import type { CalledMessage, FromThread, LastStarted, SentAnswer, SentBatch } from "./thread-messages.ts";
 import { newSharedWord } from "./thread-words.ts";
 
-export type OnBatchNews = (message: Extract<FromThread, { kind: "note" | "answered" }>) => void;
+export type BatchNews = Extract<FromThread, { kind: "note" | "answered" }>;
 
 /**
- * Collects the answers of a batch that `run` sends to a thread. If a call is late or ends the thread, the batch shrinks to that call, so
- * that the others neither wait for it nor fail with it.
+ * Collects the answers of a batch on a thread. If a call is late or ends the thread, the batch shrinks to that call, so that the others
+ * neither wait for it nor fail with it.
  */
-export async function watchBatch(
-  { calls, mayShrink }: SentBatch,
-  onNote: (note: CallNote) => void,
-  run: (lastStarted: LastStarted | undefined, onNews: OnBatchNews) => Promise<CalledMessage>,
-): Promise<CalledMessage> {
-  const answers: SentAnswer[] = [];
-  const lastStarted = mayShrink === true && calls.length > 1 ? newSharedWord() : undefined;
+export class BatchWatch {
+  /** undefined: the batch cannot shrink. */
+  readonly lastStarted: LastStarted | undefined;
+  /** The first answers are on the board, and the others come as messages. undefined: all are messages. */
+  readonly board: AnswerBoard | undefined;
+  readonly #onNote: (note: CallNote) => void;
+  readonly #answers: SentAnswer[] = [];
+  readonly #timer: NodeJS.Timeout | undefined;
+
+  /** `freeBoard`: the board of the thread, unless another batch may use it. */
+  constructor({ calls, mayShrink }: SentBatch, onNote: (note: CallNote) => void, freeBoard: AnswerBoard | undefined) {
+    this.#onNote = onNote;
+    if (mayShrink !== true || calls.length === 1) return;
+    this.board = freeBoard;
+    freeBoard?.clear();
+    this.lastStarted = freeBoard?.lastStarted ?? newSharedWord();
+    this.#timer = setInterval(() => this.#shrink() && clearInterval(this.#timer), batchLateMs);
+  }
+
+  receive(news: BatchNews): void {
+    this.#readBoard();
+    if (news.kind === "note") this.#onNote(news.note);
+    else this.#answers.push(news.answer);
+  }
+
+  /** Returns the last message of the batch with all answers. */
+  end(last: CalledMessage): CalledMessage {
+    clearInterval(this.#timer);
+    this.#readBoard();
+    return this.#answers.length === 0 ? last : { ...last, answers: [...this.#answers, ...last.answers] };
+  }
+
+  fail(): void {
+    clearInterval(this.#timer);
+    this.#shrink();
+  }
+
+  #readBoard(): void {
+    if (this.board !== undefined) for (const value of this.board.read()) this.#answers.push({ kind: "value", value });
+  }
+
   /** Returns false if an answer is in flight, or if the batch has shrunk already. */
-  const shrink = (): boolean => {
-    const index = answers.length;
-    if (lastStarted === undefined || Atomics.compareExchange(lastStarted, 0, index, -1) !== index) return false;
-    onNote({ kind: "alone", index, answers: answers.splice(0) });
+  #shrink(): boolean {
+    this.#readBoard();
+    const index = this.#answers.length;
+    if (this.lastStarted === undefined || Atomics.compareExchange(this.lastStarted, 0, index, -1) !== index)
+      return false;
+    this.#onNote({ kind: "alone", index, answers: this.#answers.splice(0) });
     return true;
-  };
-  const timer = lastStarted && setInterval(() => shrink() && clearInterval(timer), batchLateMs);
-  try {
-    const end = await run(lastStarted, (news) =>
-      news.kind === "note" ? onNote(news.note) : answers.push(news.answer),
-    );
-    return { ...end, answers: [...answers, ...end.answers] };
-  } catch (thrown) {
-    shrink();
-    throw thrown;
-  } finally {
-    clearInterval(timer);
   }
 }

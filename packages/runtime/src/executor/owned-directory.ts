@@ -5,7 +5,10 @@ import { readFileSync } from "node:fs";
 import { readdir, rename, rm } from "node:fs/promises";
 import { hostname } from "node:os";
 import path from "node:path";
-import { hasListener, openLifeSocket, type LifeSocket } from "@tutti/link/sockets";
+import type { LifeSocket } from "@tutti/link/sockets";
+
+/** Most programs never spill, and need not load node:net. */
+const sockets = (): Promise<typeof import("@tutti/link/sockets")> => import("@tutti/link/sockets");
 
 /** Returns hashes of the host's name, which outlasts a reboot, and of the boot id, which containers share. */
 function machineIds(): readonly string[] {
@@ -21,7 +24,7 @@ function machineIds(): readonly string[] {
 /** Marks a directory as this process's. undefined: its file system has no sockets, which only loses the clean-up. */
 export async function claimDirectory(directory: string): Promise<LifeSocket | undefined> {
   if (process.platform === "win32") return undefined;
-  const socket = await openLifeSocket(directory, "new-owner").catch(() => undefined);
+  const socket = await (await sockets()).openLifeSocket(directory, "new-owner").catch(() => undefined);
   // A socket rejects connections between `bind` and `listen`, so it gets its name afterwards.
   await rename(path.join(directory, "new-owner"), path.join(directory, machineIds().join("-"))).catch(() => undefined);
   return socket;
@@ -39,5 +42,5 @@ export async function removeDeadDirectories(parent: string, prefix: string): Pro
 async function isDead(directory: string): Promise<boolean> {
   const own = machineIds();
   const socket = (await readdir(directory)).find((name) => name.split("-").some((id) => own.includes(id)));
-  return socket !== undefined && (await hasListener(directory, socket)) === false;
+  return socket !== undefined && (await (await sockets()).hasListener(directory, socket)) === false;
 }

@@ -1,6 +1,10 @@
 import type { BroadcastShipment } from "../broadcast/broadcast.ts";
 import type { CallNote, WantedNotes } from "../calls/call-notes.ts";
 import type { Relocation } from "../shipping/closure/relocation.ts";
+import type { CapturedValues } from "../shipping/closure/template.ts";
+import { flatten, unflatten, type FlatValue } from "../codec/flat-values.ts";
+import { checkTravels } from "../codec/serialized-values.ts";
+import { withBuffers, type WithBuffers } from "./keep-buffers.ts";
 import type { TaskNote } from "../core/task.ts";
 import type { AnnouncedFunction, AnnouncedStage } from "./announcement.ts";
 import type { AttemptPlace } from "./attempt-blocks.ts";
@@ -20,14 +24,22 @@ export type ToThread =
   /** Tasks that run one after another, until one fails or some milliseconds have passed. */
   | { readonly kind: "tasks"; readonly tasks: readonly TaskMessage[]; readonly lastStarted: LastStarted | undefined }
   /** A function for `calls`. Sent once to each thread. */
-  | (AnnouncedFunction & Relocated)
-  | ({ readonly kind: "calls"; readonly id: number; readonly lastStarted: LastStarted | undefined } & SentBatch)
+  | (AnnouncedFunction & Relocated & { readonly isTemplate?: boolean })
+  | CallsMessage
   /** The first message, if there are setup modules. */
   | { readonly kind: "setup"; readonly modules: readonly ModuleReference[] }
   | { readonly kind: "env"; readonly changes: Variables }
   /** Disposes the values of `perThread`. */
   | { readonly kind: "dispose"; readonly id: number }
   | { readonly kind: "forget"; readonly keys: readonly string[] };
+
+export interface CallsMessage extends SentBatch {
+  readonly kind: "calls";
+  readonly id: number;
+  /** True if the batch has the `AnswerBoard` of the thread, with its word `lastStarted`. */
+  readonly usesBoard: boolean;
+  readonly lastStarted: LastStarted | undefined;
+}
 
 /** One word: the index of the last task or call that the thread has started. The sender sets it to -1 to take the later ones back. */
 export type LastStarted = Int32Array<SharedArrayBuffer>;
@@ -52,6 +64,8 @@ interface Relocated {
 export interface SentCall extends WantedNotes {
   readonly key: string;
   readonly args: readonly unknown[];
+  /** The values for a function that was announced as a template. */
+  readonly variables?: CapturedValues | undefined;
 }
 
 /** Returns a call in the form of a message. Most calls want no notes, and stay small. */
@@ -105,11 +119,68 @@ export type FromThread =
   /** An error that nothing in the thread caught. The thread must be ended. */
   | { readonly kind: "crashed"; readonly error: PortableError };
 
-/** The message `answered` for a primitive value. Cloning the property names would take longer than a short call. */
-export type ShortAnswer = [id: number, value: unknown];
+/** Turns of the event loop for which each side stays awake for the next message. They outlast the wake-up of the other side. */
+export const awakeTurnsMax = 128;
 
-export function expandAnswer([id, value]: ShortAnswer): FromThread {
-  return { kind: "answered", id, answer: { kind: "value", value } };
+/** The message `calls` for plain data. Cloning its objects would take longer than a short call. */
+export type ShortBatch = [id: number, usesBoard: boolean, calls: FlatValue];
+
+/** A call is this many items of a list, because objects and their names would be most of a small message. */
+const fieldCount = 5;
+
+/** undefined: the batch has no short form. */
+export function shortenBatch({
+  id,
+  calls,
+  usesBoard,
+  lastStarted,
+  resultBytesMax,
+}: CallsMessage): ShortBatch | undefined {
+  if (lastStarted !== undefined || resultBytesMax !== undefined) return undefined;
+  const fields: unknown[] = [];
+  for (const call of calls) fields.push(call.key, call.args, call.variables, call.wantsWaiting, call.wantsProgress);
+  const flat = flatten(fields);
+  return flat && [id, usesBoard, flat];
+}
+
+export function expandBatch([id, usesBoard, flat]: ShortBatch): CallsMessage {
+  const fields = unflatten(flat) as readonly never[];
+  const calls: SentCall[] = [];
+  for (let at = 0; at < fields.length; at += fieldCount)
+    calls.push({
+      key: fields[at]!,
+      args: fields[at + 1]!,
+      variables: fields[at + 2],
+      wantsWaiting: fields[at + 3],
+      wantsProgress: fields[at + 4],
+    });
+  return { kind: "calls", id, usesBoard, lastStarted: undefined, calls };
+}
+
+/** Returns the message with the calls before the first one whose arguments cannot be sent. Throws if that is the first call. */
+export function checkedBatch(message: CallsMessage): WithBuffers<CallsMessage> {
+  const calls: SentCall[] = [];
+  for (const call of message.calls) {
+    try {
+      checkTravels(call.args, { isSerialized: true });
+    } catch (thrown) {
+      if (calls.length === 0) throw thrown;
+      break;
+    }
+    calls.push(call);
+  }
+  return withBuffers(
+    { ...message, calls },
+    calls.map((call) => call.args),
+  );
+}
+
+/** The message `answered` for plain data, or with `ranMs` the message `called`. */
+export type ShortAnswer = [id: number, value: FlatValue, ranMs?: number];
+
+export function expandAnswer([id, flat, ranMs]: ShortAnswer): FromThread {
+  const answer = { kind: "value", value: unflatten(flat) } as const;
+  return ranMs === undefined ? { kind: "answered", id, answer } : { kind: "called", id, answers: [answer], ranMs };
 }
 
 /** An error that crosses threads. A class of the user arrives as its built-in base class, with its name. */

@@ -9,6 +9,8 @@ export interface ThreadPool {
   readonly giveBack: (thread: Thread) => void;
   /** True if a call of `borrow` waits. */
   readonly hasWaiters: () => boolean;
+  /** Starts a thread ahead of its work, if the pool has none. */
+  startOne(): void;
   /** Ends idle threads. New ones start when they are needed. */
   endIdle(): void;
   /** Ends the threads that have values of `perThread`: busy ones after their work. Resolves when the idle ones have ended. */
@@ -32,7 +34,7 @@ export function createThreadPool({ threadsMax, ...limits }: ThreadPoolOptions): 
   checkThreadsStart();
   const all = new Set<Thread>();
   const idle: Thread[] = [];
-  const waiting: (PromiseWithResolvers<Thread> & { readonly profile: ThreadProfile })[] = [];
+  const waiting: (Omit<PromiseWithResolvers<Thread>, "promise"> & { readonly profile: ThreadProfile })[] = [];
   const outdated = new WeakSet<Thread>();
   const closing = new Set<Promise<void>>();
   let isClosed = false;
@@ -97,10 +99,10 @@ export function createThreadPool({ threadsMax, ...limits }: ThreadPoolOptions): 
   return {
     borrow(profile = limits.profile) {
       if (isClosed) return Promise.reject(new RuntimeError("executor-closed", "the thread pool is closed"));
-      const waiter = { ...Promise.withResolvers<Thread>(), profile };
-      waiting.push(waiter);
+      const { promise, resolve, reject } = Promise.withResolvers<Thread>();
+      waiting.push({ resolve, reject, profile });
       serve();
-      return waiter.promise;
+      return promise;
     },
     giveBack(thread) {
       if (!all.has(thread)) return;
@@ -109,6 +111,14 @@ export function createThreadPool({ threadsMax, ...limits }: ThreadPoolOptions): 
       serve();
     },
     hasWaiters: () => waiting.length > 0,
+    startOne() {
+      if (all.size > 0 || isClosed || capacity() <= 0) return;
+      try {
+        idle.push(take(limits.profile));
+      } catch {
+        // `borrow` tries again, and reports the error.
+      }
+    },
     endIdle() {
       for (const thread of [...idle]) dismiss(thread);
     },

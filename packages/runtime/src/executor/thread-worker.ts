@@ -1,10 +1,13 @@
 // The program of a task thread. It runs one task at a time, and keeps stages, functions and broadcasts between tasks.
 import { parentPort } from "node:worker_threads";
+import { ShortWait } from "@tutti/stdx";
 import { reviveBroadcast, type Broadcast } from "../broadcast/broadcast.ts";
 import { callWithNotes, isThenable, type CallNote } from "../calls/call-notes.ts";
 import { transfersOf } from "../calls/moved.ts";
 import { importModules } from "../shipping/closure/import-modules.ts";
-import { reviveWith } from "../shipping/closure/revive.ts";
+import { loadClosures, reviveWith } from "../shipping/closure/revive.ts";
+import type { CapturedValues } from "../shipping/closure/template.ts";
+import { flatten, type FlatValue } from "../codec/flat-values.ts";
 import { checkTravels, estimateBytes } from "../codec/serialized-values.ts";
 import type { AnyFunction } from "../core/job.ts";
 import { RuntimeError } from "../runtime-error.ts";
@@ -12,13 +15,17 @@ import type { DriverWarning } from "../shipping/state/expected-state.ts";
 import { runLazyChecks } from "../shipping/state/lazy-checks.ts";
 import { setVariables } from "../shipping/state/state-options.ts";
 import { threadValues } from "../shipping/state/thread-values.ts";
+import { AnswerBoard } from "./answer-board.ts";
 import { openAttemptBlocks } from "./attempt-blocks.ts";
 import { restoreBuffers, withBuffers } from "./keep-buffers.ts";
 import { isNativePending, runNative } from "./native-calls.ts";
 import { portError } from "./portable-error.ts";
 import { loadStage, runTask, type LoadedStage } from "./run-task.ts";
 import { readBlock, readingBlocks } from "./stored-block.ts";
+import { awakeTurnsMax, expandBatch } from "./thread-messages.ts";
 import type {
+  CallsMessage,
+  ShortBatch,
   DoneMessage,
   FromThread,
   SentAnswer,
@@ -95,29 +102,42 @@ async function runAnnounced(task: TaskMessage): Promise<DoneMessage> {
   });
 }
 
-/** Functions of calls, by key. */
-const functions = new Map<string, Promise<AnyFunction>>();
+/** Returns a list with the function of a call. */
+type MakeFunction = (variables: CapturedValues | undefined) => readonly AnyFunction[];
 
-async function loadFunction({
-  closures,
-  broadcastIds,
-  relocation,
-}: Extract<ToThread, { kind: "function" }>): Promise<AnyFunction> {
-  const here = { broadcasts: broadcastsOf(broadcastIds), relocation, warn };
+/** Functions of calls, by key. */
+const functions = new Map<string, Promise<MakeFunction>>();
+
+async function loadFunction(message: Extract<ToThread, { kind: "function" }>): Promise<MakeFunction> {
+  const here = { broadcasts: broadcastsOf(message.broadcastIds), relocation: message.relocation, warn };
   await setup;
-  const [fn] = await asUserImport(() => reviveWith(closures, here));
-  if (fn === undefined) throw new RuntimeError("invalid-argument", "the announced value is not a function");
-  return fn;
+  if (message.isTemplate === true) return await asUserImport(() => loadClosures(message.closures, here));
+  return constantly(await asUserImport(() => reviveWith(message.closures, here)));
 }
 
-async function answerCall(call: SentCall, index: number, send: (note: CallNote) => void): Promise<SentAnswer> {
-  const { key, args } = call;
+/** A function of its own, so that the result does not keep the message alive. */
+function constantly(revived: readonly AnyFunction[]): MakeFunction {
+  return () => revived;
+}
+
+type ReadyAnswer = SentAnswer | { readonly kind: "flat"; readonly flat: FlatValue };
+
+async function answerCall(
+  call: SentCall,
+  index: number,
+  { send, isMeasured }: { readonly send: (note: CallNote) => void; readonly isMeasured: boolean },
+): Promise<ReadyAnswer> {
+  const { key, args, variables } = call;
   try {
-    const fn = await functions.get(key);
-    if (fn === undefined) throw new RuntimeError("invalid-argument", `the function ${key} was never announced`);
+    const make = await functions.get(key);
     throwIfEnding();
-    const result = callWithNotes(() => (fn as (...all: readonly unknown[]) => unknown)(...args), call, { index, send });
+    const fn = make?.(variables)[0] as ((...all: readonly unknown[]) => unknown) | undefined;
+    if (fn === undefined) throw new RuntimeError("invalid-argument", `the function ${key} was never announced`);
+    const result = callWithNotes(() => fn(...args), call, { index, send });
     const value: unknown = isThenable(result) ? await result : result;
+    // The size of a result is estimated from its objects.
+    const flat = isMeasured ? undefined : flatten(value);
+    if (flat !== undefined) return { kind: "flat", flat };
     checkTravels(value, { isSerialized: true });
     return { kind: "value", value };
   } catch (thrown) {
@@ -125,35 +145,37 @@ async function answerCall(call: SentCall, index: number, send: (note: CallNote) 
   }
 }
 
-async function runCalls({
-  id,
-  calls,
-  resultBytesMax,
-  lastStarted,
-}: Extract<ToThread, { kind: "calls" }>): Promise<void> {
+const board = AnswerBoard.ofThisThread();
+
+/** A caller that awaits each call sends the next one right after the answer. */
+const shortWait = new ShortWait(() => true, awakeTurnsMax);
+
+async function runCalls({ id, calls, resultBytesMax, usesBoard, lastStarted }: CallsMessage): Promise<void> {
   const startedAtMs = performance.now();
+  const started = usesBoard ? board.lastStarted : lastStarted;
   const seen = new Set<object>();
   let resultBytes = 0;
   let hasWaited = false;
+  let isOnBoard = usesBoard;
   const send = (note: CallNote): void => {
     hasWaited ||= note.kind === "waiting";
     parentPort?.postMessage(withBuffers({ kind: "note", id, note } satisfies FromThread, [note]));
   };
   for (const [index, call] of calls.entries()) {
-    const answer = await answerCall(call, index, send);
+    const answer = await answerCall(call, index, { send, isMeasured: resultBytesMax !== undefined });
     runLazyChecks();
-    if (resultBytesMax !== undefined)
+    if (resultBytesMax !== undefined && answer.kind !== "flat")
       resultBytes += estimateBytes(answer.kind === "value" ? answer.value : answer.error, seen);
     const isLast = hasWaited || index === calls.length - 1 || resultBytes > (resultBytesMax ?? Infinity);
-    if (isLast || (lastStarted && Atomics.compareExchange(lastStarted, 0, index, index + 1) < 0))
-      return sendAnswer(answer, (last) => ({
-        kind: "called",
-        id,
-        answers: [last],
-        ranMs: performance.now() - startedAtMs,
-      }));
-    if (answer.kind === "value" && typeof answer.value !== "object") post([id, answer.value]);
-    else sendAnswer(answer, (one) => ({ kind: "answered", id, answer: one }));
+    if (isLast || (started && Atomics.compareExchange(started, 0, index, index + 1) < 0)) {
+      const ranMs = performance.now() - startedAtMs;
+      if (answer.kind === "flat") post([id, answer.flat, ranMs]);
+      else sendAnswer(answer, (last) => ({ kind: "called", id, answers: [last], ranMs }));
+      return shortWait.begin();
+    }
+    isOnBoard &&= answer.kind === "flat" && board.write(answer.flat);
+    if (answer.kind !== "flat") sendAnswer(answer, (one) => ({ kind: "answered", id, answer: one }));
+    else if (!isOnBoard) post([id, answer.flat]);
   }
 }
 
@@ -180,7 +202,9 @@ process.on("exit", () => {
     throw new RuntimeError("task-failed", "a function called process.exit() in the middle of a query");
 });
 
-parentPort?.on("message", (message: ToThread) => {
+parentPort?.on("message", (sent: ToThread | ShortBatch) => {
+  shortWait.end();
+  const message = Array.isArray(sent) ? expandBatch(sent) : sent;
   restoreBuffers(message);
   switch (message.kind) {
     case "stage": {

@@ -1,5 +1,6 @@
 import { Worker, type WorkerOptions } from "node:worker_threads";
 import { messageOf } from "@tutti/stdx";
+import { ShortWait } from "@tutti/stdx";
 import type { CapturedBroadcast } from "../broadcast/broadcast.ts";
 import type { CallNote } from "../calls/call-notes.ts";
 import { readableFormat } from "../shipping/closure/wire.ts";
@@ -20,9 +21,17 @@ import type {
   TaskMessage,
   ToThread,
 } from "./thread-messages.ts";
-import { expandAnswer, type ShortAnswer } from "./thread-messages.ts";
+import {
+  awakeTurnsMax,
+  checkedBatch,
+  expandAnswer,
+  shortenBatch,
+  type ShortAnswer,
+  type ShortBatch,
+} from "./thread-messages.ts";
 import { callsWord, createThreadWords, endingWord, threadData, type ThreadWords } from "./thread-words.ts";
-import { watchBatch, type OnBatchNews } from "./batch-watch.ts";
+import { AnswerBoard } from "./answer-board.ts";
+import { BatchWatch } from "./batch-watch.ts";
 import { followEnv, workerOptionsOf, type ThreadProfile } from "../shipping/state/thread-profile.ts";
 import type { DriverWarning } from "../shipping/state/expected-state.ts";
 import { disposeMsMax } from "../shipping/state/thread-values.ts";
@@ -77,8 +86,9 @@ type RanMessage = Extract<FromThread, { kind: "ran" }>;
 type Answer = RanMessage | CalledMessage | Extract<FromThread, { kind: "disposed" }>;
 
 /** A task or a batch of calls without an answer. */
-interface Asked extends PromiseWithResolvers<Answer> {
-  readonly onNews: OnBatchNews | undefined;
+interface Asked {
+  readonly answer: PromiseWithResolvers<Answer>;
+  readonly watch: BatchWatch | undefined;
 }
 
 /** Batches count from 1. */
@@ -119,13 +129,17 @@ function entryUrl(): URL {
 export function startThread(options: ThreadOptions): Thread {
   const { profile, followsProcess, onWarning, onEnd } = options;
   const words = createThreadWords();
-  const worker = openWorker(options, words);
+  const board = new AnswerBoard();
+  const worker = openWorker(options, { ...threadData(words), ...board.data });
+  const post = (message: ToThread | ShortBatch, transfers?: readonly ArrayBuffer[]): void =>
+    worker.postMessage(message, transfers);
   const announced = new Set<string>();
   /** Broadcasts that this thread has, by id, each with the function that stops waiting for its release. */
   const shared = new Map<string, () => void>();
   const asked = new Map<number, Asked>();
+  const shortWait = new ShortWait(() => asked.size === 1, awakeTurnsMax);
   const updateEnv = followsProcess
-    ? followEnv(profile.env, (changes) => worker.postMessage({ kind: "env", changes } satisfies ToThread))
+    ? followEnv(profile.env, (changes) => post({ kind: "env", changes }))
     : () => undefined;
   let hasValues = false;
   let batchCount = 0;
@@ -136,6 +150,7 @@ export function startThread(options: ThreadOptions): Thread {
   const settle = (id: number): Asked | undefined => {
     const settled = asked.get(id);
     asked.delete(id);
+    shortWait.end();
     // A late answer must not let the program exit while it waits for the end of the thread.
     if (settled !== undefined && asked.size === 0) worker.unref();
     return settled;
@@ -144,7 +159,10 @@ export function startThread(options: ThreadOptions): Thread {
     if (endedBy !== undefined) return;
     endedBy = reason;
     for (const stop of shared.values()) stop();
-    for (const id of [...asked.keys()]) settle(id)?.reject(endedBy);
+    for (const [id, { watch }] of [...asked]) {
+      watch?.fail();
+      settle(id)?.answer.reject(endedBy);
+    }
     onEnd(hasAddon(words) ? exited : undefined);
   };
   const end = (why: string, cause?: unknown): void => {
@@ -160,13 +178,21 @@ export function startThread(options: ThreadOptions): Thread {
         : new RuntimeError("worker-lost", `the thread ended: ${why}`, { cause });
     endWith(error);
   };
-  const ask = (message: ToThread, transfers: readonly ArrayBuffer[], onNews?: OnBatchNews): Promise<Answer> => {
-    if (endedBy !== undefined) return Promise.reject(endedBy);
-    const answer = { ...Promise.withResolvers<Answer>(), onNews };
-    // This throws if a value cannot be cloned. Nothing was sent then.
-    worker.postMessage(message, transfers);
-    asked.set("id" in message ? Number(message.id) : taskId, answer);
-    worker.ref();
+  const ask = (id: number, send: () => void, watch?: BatchWatch): Promise<Answer> => {
+    const answer = Promise.withResolvers<Answer>();
+    try {
+      if (endedBy !== undefined) throw endedBy;
+      // This throws if a value cannot be cloned. Nothing was sent then.
+      send();
+      asked.set(id, { answer, watch });
+      worker.ref();
+    } catch (thrown) {
+      // The caller gets no note before this function returns.
+      void Promise.resolve().then(() => {
+        watch?.fail();
+        answer.reject(thrown);
+      });
+    }
     return answer.promise;
   };
   worker.on("message", (sent: FromThread | ShortAnswer) => {
@@ -175,11 +201,14 @@ export function startThread(options: ThreadOptions): Thread {
     if (message.kind === "crashed") {
       end(message.error.message, reviveError(message.error));
       ending ??= endThread(worker, words);
-    } else if (message.kind === "note" || message.kind === "answered") asked.get(message.id)?.onNews?.(message);
+    } else if (message.kind === "note" || message.kind === "answered") asked.get(message.id)?.watch?.receive(message);
     else if (message.kind === "warning") onWarning(message);
     else if (message.kind === "created") hasValues = true;
     else if (message.kind === "spills") options.onSpill?.();
-    else settle(message.kind === "ran" ? taskId : message.id)?.resolve(message);
+    else {
+      const { answer, watch } = settle(message.kind === "ran" ? taskId : message.id) ?? {};
+      answer?.resolve(message.kind === "called" ? watch!.end(message) : message);
+    }
   });
   worker.on("messageerror", (cause) => end("its response could not be deserialized", cause));
   worker.on("error", (cause) => end(messageOf(cause), cause));
@@ -201,7 +230,8 @@ export function startThread(options: ThreadOptions): Thread {
       if (hasValues && !(hasAddon(words) && asked.size > 0)) {
         // The thread's own time limit does not work while a function blocks it.
         const timer = setTimeout(() => end("it is blocked"), disposeMsMax + 500);
-        const answer = await ask({ kind: "dispose", id: (batchCount += 1) }, []).catch((thrown: unknown) => ({
+        const id = (batchCount += 1);
+        const answer = await ask(id, () => post({ kind: "dispose", id })).catch((thrown: unknown) => ({
           warnings: [`perThread: dispose failed: ${String(thrown)}`],
         }));
         clearTimeout(timer);
@@ -214,32 +244,45 @@ export function startThread(options: ThreadOptions): Thread {
       const message = describe();
       announced.add(key);
       if (message.kind === "stage") updateEnv(true);
-      worker.postMessage(withBuffers(message, message.kind === "stage" ? [message.args] : []));
+      post(withBuffers(message, message.kind === "stage" ? [message.args] : []));
     },
     share({ shipment, onRelease }) {
       if (shared.has(shipment.id)) return;
       const stop = onRelease(() => {
         stop();
         shared.delete(shipment.id);
-        worker.postMessage({ kind: "dropBroadcast", id: shipment.id } satisfies ToThread);
+        post({ kind: "dropBroadcast", id: shipment.id });
       });
       shared.set(shipment.id, stop);
-      worker.postMessage({ kind: "broadcast", shipment } satisfies ToThread);
+      post({ kind: "broadcast", shipment });
     },
     forget(keys) {
       const known = keys.filter((key) => announced.delete(key));
-      if (known.length > 0) worker.postMessage({ kind: "forget", keys: known } satisfies ToThread);
+      if (known.length > 0) post({ kind: "forget", keys: known });
     },
     async runTasks(tasks, lastStarted) {
       const args = tasks.map(({ partitionArgs }) => partitionArgs);
-      return ((await ask(withBuffers({ kind: "tasks", tasks, lastStarted }, args), [])) as RanMessage).ends;
+      return ((await ask(taskId, () => post(withBuffers({ kind: "tasks", tasks, lastStarted }, args)))) as RanMessage)
+        .ends;
     },
-    runCalls: (batch, transfers, onNote) =>
-      watchBatch(batch, onNote, (lastStarted, onNews) => {
-        const message = { ...batch, kind: "calls", id: (batchCount += 1), lastStarted } as const;
-        const args = batch.calls.flatMap((call) => call.args);
-        return ask(withBuffers(message, args), transfers, onNews) as Promise<CalledMessage>;
-      }),
+    runCalls(batch, transfers, onNote) {
+      const watch = new BatchWatch(batch, onNote, asked.size === 0 ? board : undefined);
+      const id = (batchCount += 1);
+      const usesBoard = watch.board !== undefined;
+      const { calls, resultBytesMax } = batch;
+      const message = {
+        kind: "calls",
+        id,
+        calls,
+        resultBytesMax,
+        usesBoard,
+        lastStarted: usesBoard ? undefined : watch.lastStarted,
+      } as const;
+      const send = (): void => post(shortenBatch(message) ?? checkedBatch(message), transfers);
+      const answer = ask(id, send, watch);
+      shortWait.begin();
+      return answer as Promise<CalledMessage>;
+    },
     async heldBytes() {
       try {
         const { used_heap_size: heap, external_memory: buffers } = await worker.getHeapStatistics();
@@ -254,11 +297,11 @@ export function startThread(options: ThreadOptions): Thread {
 
 function openWorker(
   { heapBytesMax, nativeBytesMax, profile, followsProcess }: ThreadOptions,
-  words: ThreadWords,
+  data: Readonly<Record<string, unknown>>,
 ): Worker {
   const worker = new Worker(entryUrl(), {
     name: "tutti-task",
-    workerData: { ...threadData(words), ...nativeMemoryData(nativeBytesMax) },
+    workerData: { ...data, ...nativeMemoryData(nativeBytesMax) },
     argv: followsProcess ? process.argv.slice(2) : [],
     ...workerOptionsOf(profile),
     ...limitsOf(heapBytesMax),

@@ -37,6 +37,18 @@ describe.each([
     expect(await executor.submit(square, 4)).toBe(16);
   });
 
+  test("a fault deep in a large argument fails only its call, and results of any kind and size keep their order", async () => {
+    const resultOf = (index: number): unknown => [index, 1n, { text: "x".repeat(index * 9) }, undefined][index % 7];
+    const indices = Array.from({ length: 600 }, (_, index) => index);
+    const bad = [new URL("file:///"), ...indices.map((index) => ({ index }))];
+    const calls = indices.map((index) =>
+      executor.submit(resultOf, (index === 300 ? bad : index) as number).catch((error: RuntimeError) => error.code),
+    );
+    expect(await Promise.all(calls)).toEqual(
+      indices.map((index) => (index === 300 ? "cannot-travel" : resultOf(index))),
+    );
+  });
+
   test("a global that a function tests with typeof may be missing", async () => {
     expect(await executor.submit(() => (typeof tuttiWindow === "undefined" ? "server" : tuttiWindow.name))).toBe(
       "server",

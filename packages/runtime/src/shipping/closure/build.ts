@@ -1,6 +1,6 @@
 import type { AnyFunction } from "../../core/job.ts";
 import { fillContainer, newContainer } from "./containers.ts";
-import { evaluateFunction } from "./evaluate.ts";
+import { evaluateFunction, type Factories } from "./evaluate.ts";
 import {
   deserializeHook,
   type ClosureGraph,
@@ -23,6 +23,7 @@ export interface GraphParts {
   readonly namespaces: readonly unknown[];
   /** By id. */
   readonly broadcasts: ReadonlyMap<string, unknown>;
+  readonly factories: Factories;
 }
 
 /** Called with the value of a node once it exists. */
@@ -42,6 +43,7 @@ export class GraphReader {
   readonly #graph: ClosureGraph;
   readonly #namespaces: readonly unknown[];
   readonly #broadcasts: ReadonlyMap<string, unknown>;
+  readonly #factories: Factories;
   readonly #values: unknown[] = [];
   readonly #isReady: boolean[] = [];
   readonly #isVisited: boolean[] = [];
@@ -51,7 +53,8 @@ export class GraphReader {
   /** Objects and functions whose contents are incomplete. */
   #unfilled: NodeId[] = [];
 
-  constructor({ graph, namespaces, broadcasts }: GraphParts) {
+  constructor({ graph, namespaces, broadcasts, factories }: GraphParts) {
+    this.#factories = factories;
     this.#graph = graph;
     this.#namespaces = namespaces;
     this.#broadcasts = broadcasts;
@@ -208,7 +211,8 @@ export class GraphReader {
       else if (target === undefined || this.#isReady[target] === true) constants.set(name, this.#valueOf(slot));
       else late.push([name, target]);
     }
-    const { fn, assign } = evaluateFunction(node, { constants, selfNames, lateNames: late.map(([name]) => name) });
+    const lateNames = late.map(([name]) => name);
+    const { fn, assign } = evaluateFunction(node, { constants, selfNames, lateNames }, this.#factories);
     for (const [name, target] of late) this.#await(target, (value) => assign(name, value));
     this.#settle(id, fn);
   }

@@ -8,6 +8,7 @@ import { GraphWriter } from "./walk.ts";
 import { encodeGraph } from "./wire.ts";
 import { findCompiled } from "./find-compiled.ts";
 import { findExport } from "./find-export.ts";
+import { indexWebGlobals } from "./intrinsics.ts";
 import type { ImportedValue } from "./module-imports.ts";
 import { fileOf, isWithin, packageFolderOf } from "../project/project-paths.ts";
 import { isPerThread } from "../state/per-thread.ts";
@@ -35,7 +36,7 @@ export interface CapturedClosures {
  * the worker. The worker imports modules again, and defines classes again, static blocks included, before their static
  * members get the captured values.
  *
- * Synchronous. It takes about 100 µs for each function, and some milliseconds for the first function of a file. Throws
+ * Synchronous. It takes about 100 µs for each new function, and some milliseconds for the first function of a file. Throws
  * a RuntimeError with the code `cannot-travel` if something cannot be sent. Its `refusal` says why and where.
  *
  * ```ts
@@ -60,13 +61,31 @@ export interface SentClosures extends CapturedClosures {
 
 /** Like {@link captureClosures}. The thread that revives the functions also compares the state that they use with the driver's. */
 export function captureWithState(functions: readonly AnyFunction[], watch: StateWatch): SentClosures {
+  return encodeClosures(readClosures(functions, watch));
+}
+
+/** Captured functions that are not encoded yet. Their graph refers to the program's own buffers. */
+export interface ReadClosures {
+  readonly graph: ClosureGraph;
+  readonly broadcasts: readonly CapturedBroadcast[];
+  readonly state: UsedState;
+}
+
+export function readClosures(functions: readonly AnyFunction[], watch: StateWatch): ReadClosures {
   const written = graphOf(functions);
-  const state = watch.read(written);
-  const graph = state.expected === undefined ? written.graph : { ...written.graph, expected: state.expected };
+  return { graph: written.graph, broadcasts: written.broadcasts, state: watch.read(written) };
+}
+
+export function encodeClosures({ graph, broadcasts, state }: ReadClosures): SentClosures {
+  const { expected } = state;
   const loaderUrls = graph.nodes.flatMap((node) =>
     node.kind === "loader" ? node.importer : (urlIfHoldsPath(node) ?? []),
   );
-  return { ...encoded({ ...written, graph }), loaderUrls, state };
+  return {
+    ...encoded({ graph: expected === undefined ? graph : { ...graph, expected }, broadcasts }),
+    loaderUrls,
+    state,
+  };
 }
 
 /** Returns the URL of a copied function that reads files of its package. */
@@ -78,7 +97,7 @@ function urlIfHoldsPath(node: GraphNode): string | undefined {
   return folder !== undefined && paths.some((one) => isWithin(folder, one)) ? node.place.url : undefined;
 }
 
-function encoded({ graph, broadcasts }: Written): CapturedClosures {
+function encoded({ graph, broadcasts }: Omit<ReadClosures, "state">): CapturedClosures {
   const modules = graph.modules.map((module) => {
     // Only Vite's runner turns a relative specifier into a URL.
     const compiled = module.specifier.startsWith("file:") ? findCompiled(module.specifier) : undefined;
@@ -125,13 +144,14 @@ function graphOf(functions: readonly AnyFunction[]): Written {
       );
       if (!isReplaced) return { graph, values, reader, broadcasts: [...writer.broadcasts.values()] };
     } catch (thrown) {
-      if (!(thrown instanceof RuntimeError) || thrown.refusal === undefined || !importOneOf(writer.valuesDownTo()))
-        throw thrown;
+      if (!(thrown instanceof RuntimeError) || thrown.refusal === undefined) throw thrown;
+      if (!indexWebGlobals() && !importOneOf(writer.valuesDownTo())) throw thrown;
     }
   }
 }
 
-function isConstant({ nodes }: ClosureGraph): boolean {
+/** See {@link CapturedClosures.isConstant}. */
+export function isConstant({ nodes }: ClosureGraph): boolean {
   return nodes.every((node) => {
     switch (node.kind) {
       case "function":

@@ -21,12 +21,20 @@ export interface Evaluated {
 type Setter = (value: unknown) => void;
 type Factory = (...values: unknown[]) => readonly [value: unknown, setters: Readonly<Record<string, Setter>>];
 
+/** Compiled functions by their source, each with the text around it and its place. */
+export type Factories = Map<
+  string,
+  { readonly frame: string; readonly place: SourcePlace | undefined; readonly factory: Factory }
+>;
+
+const factoriesMax = 1_000;
+
 // Names that no captured variable has.
 const subject = "__tuttiSubject";
 const input = "__tuttiInput";
 
 /** Evaluates the source text of a function with its captured names in scope. */
-export function evaluateFunction(node: FunctionNode, environment: Environment): Evaluated {
+export function evaluateFunction(node: FunctionNode, environment: Environment, factories: Factories): Evaluated {
   const { constants, selfNames, lateNames } = environment;
   const late = lateNames.map((name) => `let ${name}; `).join("");
   const setters = lateNames.map((name) => `${JSON.stringify(name)}: (${input}) => { ${name} = ${input}; }`).join(", ");
@@ -35,7 +43,15 @@ export function evaluateFunction(node: FunctionNode, environment: Environment): 
   const selves = aliases.map((name) => `const ${name} = ${self};\n`).join("");
   const head = `(function (${[...constants.keys()].join(", ")}) { ${node.strict ? '"use strict"; ' : ""}${late}const ${self} = ${open}`;
   const tail = `\n${close};\n${selves}return [${self}, {${setters}}]; })`;
-  const factory = evaluateGlobally(atPlace(head, node.source + tail, node.place)) as Factory;
+  const { source, place } = node;
+  const frame = head + tail;
+  const known = factories.get(source);
+  const factory =
+    known?.frame === frame && known.place === place
+      ? known.factory
+      : (evaluateGlobally(atPlace(head, source + tail, place)) as Factory);
+  // Only the code of a template recurs. The values of a call may have any number of functions.
+  if (factories.size < factoriesMax) factories.set(source, { frame, place, factory });
   const [value, assigners] = factory(...constants.values());
   const fn = node.form === "expression" ? (value as AnyFunction) : onlyMemberOf(value as object);
   restoreName(fn, node);

@@ -1,3 +1,4 @@
+import { isBuiltin } from "node:module";
 import { fileURLToPath } from "node:url";
 import { types } from "node:util";
 import type { AnyFunction } from "../../core/job.ts";
@@ -13,7 +14,13 @@ import {
   type LiveScope,
 } from "./inspector-session.ts";
 import { isStandardGlobal } from "./intrinsics.ts";
-import { importedValueOf, readScript, type ImportedValue, type ScriptFacts } from "./module-imports.ts";
+import {
+  assignedNamesIn,
+  importedValueOf,
+  readScript,
+  type ImportedValue,
+  type ScriptFacts,
+} from "./module-imports.ts";
 import { refuse } from "./refusal.ts";
 import { placeOf } from "./source-place.ts";
 
@@ -55,6 +62,8 @@ interface Script extends ScriptFacts {
   readonly source: string;
   /** Places of the functions that were read, by V8's location. */
   readonly places: Map<string, SourcePlace | undefined>;
+  /** See {@link assignedNamesIn}. Absent until it is needed. */
+  assigned?: { readonly names: ReadonlySet<string> | undefined };
 }
 
 const noFacts: Script = { ...readScript("", "", true), source: "", places: new Map() };
@@ -72,6 +81,8 @@ export class FunctionReader {
   readonly #inspector: FunctionInspector | undefined;
   readonly #scripts = new Map<string, Script>();
   readonly #imports = new Map<string, ReadonlyMap<unknown, ImportedValue>>();
+  /** Readings of functions whose variables never get another value. true: a function that was read before. */
+  readonly #readings = new WeakMap<AnyFunction, FunctionReading | true>();
   readonly #builtins = new WeakMap<AnyFunction, boolean>();
 
   constructor(inspector: FunctionInspector | undefined) {
@@ -79,8 +90,10 @@ export class FunctionReader {
   }
 
   read(fn: AnyFunction, path: () => string): FunctionReading {
-    const text = sourceTextOf(fn);
     const bindings = bindingsOf(fn);
+    const earlier = this.#readings.get(fn);
+    if (typeof earlier === "object" && bindings === undefined) return earlier;
+    const text = sourceTextOf(fn);
     const isReadAsText = bindings !== undefined || this.#inspector === undefined;
     if (isReadAsText && !isNativeText(text)) return readText(text, bindings, path);
     if (this.#inspector === undefined) {
@@ -102,7 +115,7 @@ export class FunctionReader {
     const { location } = internals;
     const key = `${location.line}:${location.column}`;
     if (!script.places.has(key)) script.places.set(key, placeOf(text, script, location));
-    return {
+    const reading: FunctionReading = {
       kind: "source",
       analysis,
       isStrict: script.isStrict,
@@ -110,6 +123,10 @@ export class FunctionReader {
       captures,
       fileImports,
     };
+    // The proof parses the file, so only a function that recurs gets it.
+    const isFinal = earlier === true && captures.every((one) => isFinalVariable(one, script, internals.scopes));
+    this.#readings.set(fn, isFinal ? reading : true);
+    return reading;
   }
 
   /** Returns the origin of a function. undefined: it has no source, or `isWanted` rejects the URL of its file. */
@@ -169,6 +186,27 @@ export class FunctionReader {
     this.#scripts.clear();
     this.#imports.clear();
   }
+}
+
+/** A larger file takes longer to parse than its functions take to read. */
+const provedUnitsMax = 500_000;
+
+/** True if a captured variable keeps its value. The contents of that value may still change. */
+function isFinalVariable(
+  [name, captured]: readonly [string, Captured],
+  script: Script,
+  scopes: readonly LiveScope[],
+): boolean {
+  if (captured.kind === "loader") return true;
+  if (script.source === "" || script.source.length > provedUnitsMax || script.url === "") return false;
+  // Another file can assign a global or its own export. A variable without a value may not be initialized yet.
+  const { description = "Global" } = scopes.find((one) => hasName(one, name)) ?? {};
+  if (/^(?:Global|Script)$/.test(description) || captured.value === undefined) return false;
+  const isImported =
+    captured.kind === "import" ? !isBuiltin(captured.imported.module.specifier) : script.copiedBindings.has(name);
+  if (isImported) return false;
+  script.assigned ??= { names: assignedNamesIn(script.source, script.isStrict) };
+  return script.assigned.names?.has(name) === false;
 }
 
 function sourceTextOf(fn: AnyFunction): string {

@@ -97,6 +97,19 @@ function nameOfKey(key: PropertyKey): string | undefined {
   return name !== undefined && (Symbol as unknown as Record<string, symbol>)[name] === key ? `@@${name}` : undefined;
 }
 
+/** Node.js loads these globals at their first use, which takes 60 ms for all, most of it for `fetch`. */
+const webGlobal =
+  /Stream|Queuing|^(?:Blob|File|FormData|Headers|Request|Response|WebSocket|EventSource|(?:Message|Close|Error)Event|Navigator|Storage|\w*Crypto\w*|Performance\w*)$/;
+let hasWebGlobals = false;
+
+/** Adds the globals that take long to load. No function can be sent with one of them until then. Returns false if they are known already. */
+export function indexWebGlobals(): boolean {
+  if (hasWebGlobals) return false;
+  hasWebGlobals = true;
+  known = indexIntrinsics();
+  return true;
+}
+
 /**
  * Indexes two realms if the program runs in a context of node:vm: the program's own, and that of Node.js, from which
  * the objects of `structuredClone`, `Buffer` and the like come.
@@ -116,6 +129,7 @@ const madeOnFirstUse: ReadonlySet<string> = new Set(["process", "Buffer", "conso
 function indexRealm(realm: Realm, index: Map<unknown, IntrinsicPath>): void {
   if (!index.has(realm)) index.set(realm, { path: [] });
   for (const name of globalNames) {
+    if (!hasWebGlobals && webGlobal.test(name)) continue;
     const descriptor = Object.getOwnPropertyDescriptor(realm, name);
     if (descriptor === undefined) continue;
     const value: unknown = madeOnFirstUse.has(name) ? realm[name] : descriptor.value;

@@ -3,6 +3,7 @@ import { createRequire, isBuiltin } from "node:module";
 import { dirname, isAbsolute, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { Parser, type AnyNode, type Expression, type Identifier, type Literal, type Program } from "acorn";
+import { assignedNamesOf } from "./assigned-names.ts";
 import type { ModuleReference } from "./graph.ts";
 import { warnOnce } from "@tutti/stdx";
 import { ownModuleFlags } from "../project/module-flags.ts";
@@ -96,6 +97,12 @@ function isOnlyInJest({ specifier, form }: ImportBinding, importer: string): boo
   const name = specifier.split("/", specifier.startsWith("@") ? 2 : 1).join("/");
   const folders = foldersUpFrom(dirname(fileURLToPath(importer)));
   return !/^(?:#|\w+:)/.test(name) && !folders.some((folder) => existsSync(join(folder, "node_modules", name)));
+}
+
+/** Returns the names that a file can assign after their declaration. undefined: they are unknown. */
+export function assignedNamesIn(source: string, isStrict: boolean): ReadonlySet<string> | undefined {
+  const program = parseQuietly(source, isStrict) ?? parseQuietly(source, !isStrict);
+  return program && assignedNamesOf(program);
 }
 
 function exportsOf(node: AnyNode, source: string): readonly (readonly [local: string, exported: string])[] {

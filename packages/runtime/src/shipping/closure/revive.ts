@@ -2,6 +2,8 @@ import { reviveBroadcast, type Broadcast, type BroadcastShipment } from "../../b
 import type { AnyFunction } from "../../core/job.ts";
 import { importModules } from "./import-modules.ts";
 import { GraphReader } from "./build.ts";
+import type { Factories } from "./evaluate.ts";
+import { joinGraph, type CapturedValues } from "./template.ts";
 import { relocateGraph, type Relocation } from "./relocation.ts";
 import { decodeGraph } from "./wire.ts";
 import type { DriverWarning } from "../state/expected-state.ts";
@@ -37,17 +39,30 @@ export interface Surroundings {
 }
 
 /** Like {@link reviveClosures}, with broadcasts that are here already. */
-export async function reviveWith(
+export async function reviveWith(bytes: Uint8Array, surroundings: Surroundings): Promise<readonly AnyFunction[]> {
+  return (await loadClosures(bytes, surroundings))();
+}
+
+/** Imports the modules of some closures. Returns a function that creates them. A template needs its `variables`. */
+export async function loadClosures(
   bytes: Uint8Array,
   { broadcasts, relocation, warn }: Surroundings,
-): Promise<readonly AnyFunction[]> {
+): Promise<(variables?: CapturedValues) => readonly AnyFunction[]> {
   const graph = relocateGraph(decodeGraph(bytes), relocation);
   const namespaces = await importModules(graph.modules);
-  const reader = new GraphReader({ graph, namespaces, broadcasts });
-  const functions = reader.read() as readonly AnyFunction[];
-  if (graph.expected !== undefined && warn !== undefined) {
-    const { compareState } = await import("../state/compare-state.ts");
-    compareState(graph.expected, { valueAt: (id) => reader.valueAt(id), relocation, warn });
-  }
-  return functions;
+  const { expected } = graph;
+  let comparison = expected && warn && (await import("../state/compare-state.ts"));
+  const factories: Factories = new Map();
+  return (variables) => {
+    const reader = new GraphReader({
+      graph: variables ? joinGraph(graph, variables) : graph,
+      namespaces,
+      broadcasts,
+      factories,
+    });
+    const functions = reader.read() as readonly AnyFunction[];
+    comparison?.compareState(expected!, { valueAt: (id) => reader.valueAt(id), relocation, warn: warn! });
+    comparison = undefined;
+    return functions;
+  };
 }

@@ -74,7 +74,10 @@ export function createStateWatch({ driver = randomUUID(), ...options }: WatchOpt
         const mayChange = expected !== undefined || (readsEnv && options.isRemote);
         return {
           expected,
-          readsEnv: readsEnv || live.graph.nodes.some(mayReadEnv),
+          readsEnv:
+            readsEnv ||
+            live.graph.nodes.some(mayReadEnv) ||
+            live.graph.modules.some(({ specifier }) => !ignoresEnv.test(specifier)),
           isStale: () => mayChange && budget.isDue(),
         };
       });
@@ -85,13 +88,12 @@ export function createStateWatch({ driver = randomUUID(), ...options }: WatchOpt
   };
 }
 
-/** Any import may lead to code that is not analyzed, such as an installed package. */
+/** Any other import may lead to code that reads the environment and is not analyzed, such as an installed package. */
+const ignoresEnv =
+  /^(?:node:)?(?:buffer|crypto|events|fs|fs\/promises|querystring|string_decoder|timers\/promises|url|zlib)$/;
+
 function mayReadEnv(node: GraphNode): boolean {
-  return (
-    node.kind === "import" ||
-    node.kind === "loader" ||
-    (node.kind === "function" && /\b(?:process|global)/.test(node.source))
-  );
+  return node.kind === "loader" || (node.kind === "function" && /\b(?:process|global)/.test(node.source));
 }
 
 interface ReadOptions extends WatchOptions {

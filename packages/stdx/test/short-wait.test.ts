@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { ShortWait } from "../../src/client/short-wait.ts";
+import { ShortWait } from "../src/short-wait.ts";
 
 async function pass(turns: number): Promise<void> {
   for (let turn = 0; turn < turns; turn += 1) await nextTurn();

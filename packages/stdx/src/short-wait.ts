@@ -1,24 +1,25 @@
-/** This takes about 50 microseconds if the event loop has no other work. */
-const turnsMax = 32;
 const pauseMax = 1024;
 
 /**
  * Busy-waits briefly for the reply to a single request.
  *
- * On an idle machine, waking up the process takes longer than the reply of a nearby server. So calls that are awaited
+ * On an idle machine, waking up the process takes longer than the reply of a nearby server or another thread. So calls that are awaited
  * one after the other would take twice as long. If replies take longer than the busy wait, it is tried less and less
  * often, down to once in 1,024 requests.
  */
 export class ShortWait {
   /** True if exactly one request is in flight. With several, it is cheaper to process their replies together. */
   readonly #hasOneCall: () => boolean;
+  readonly #turnsMax: number;
   #turnsLeft = 0;
   #isTurning = false;
   /** Number of requests without a busy wait after the next unsuccessful one. */
   #pause = 1;
   #pauseLeft = 0;
 
-  constructor(hasOneCall: () => boolean) {
+  /** 32 turns take about 50 microseconds if the event loop has no other work. */
+  constructor(hasOneCall: () => boolean, turnsMax: number = 32) {
+    this.#turnsMax = turnsMax;
     this.#hasOneCall = hasOneCall;
   }
 
@@ -29,7 +30,7 @@ export class ShortWait {
       this.#pauseLeft -= 1;
       return;
     }
-    this.#turnsLeft = turnsMax;
+    this.#turnsLeft = this.#turnsMax;
     if (this.#isTurning) return;
     this.#isTurning = true;
     // Wait for the end of this turn, because more requests may follow in it.

@@ -1,0 +1,22 @@
+import { expect, test } from "vitest";
+import { createFunctionTable } from "../../src/calls/function-table.ts";
+import { loadClosures } from "../../src/shipping/closure/revive.ts";
+import { createStateWatch } from "../../src/shipping/state/state-watch.ts";
+
+test("calls with the same code share it, and each has the values of its own moment", async () => {
+  const table = createFunctionTable(createStateWatch({ setup: [], env: {}, isRemote: false }), () => undefined);
+  let factor: unknown = 0;
+  const counts = { calls: 0 };
+  const readFactor = (): unknown => factor;
+  const count = (): number => (counts.calls += 1);
+  const values = [1, "two", { three: [3] }, undefined, 5n];
+  const sent = values.map((value, index) => {
+    factor = value;
+    counts.calls = index * 10;
+    return table.prepare(() => [index, readFactor(), count()], true);
+  });
+  expect(new Set(sent.map(({ key }) => key)).size).toBe(1);
+  const revive = await loadClosures(sent[0]!.bytes, { broadcasts: new Map() });
+  const results = sent.map(({ variables }) => revive(structuredClone(variables))[0]!());
+  expect(results).toEqual(values.map((value, index) => [index, value, index * 10 + 1]));
+});

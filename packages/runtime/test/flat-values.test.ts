@@ -1,0 +1,54 @@
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { flatten, unflatten } from "../src/codec/flat-values.ts";
+import { AnswerBoard } from "../src/executor/answer-board.ts";
+
+const text = fc.oneof(fc.string({ unit: "binary" }), fc.constantFrom("", "\ud800", "é".repeat(3000), "x".repeat(5000)));
+const { plain } = fc.letrec((tie) => ({
+  plain: fc.oneof(
+    { maxDepth: 4 },
+    fc.oneof(fc.double(), text, fc.constantFrom(undefined, null, true, false), fc.date()),
+    fc.array(tie("plain")),
+    fc.dictionary(fc.constantFrom("a", "b", "1", "", "toString"), tie("plain"), { noNullPrototype: true }),
+  ),
+}));
+
+test("plain data arrives as after structuredClone, in a message and on a board", () => {
+  const board = new AnswerBoard();
+  fc.assert(
+    fc.property(fc.array(plain), (values) => {
+      board.clear();
+      const written = values.filter((value) => board.write(flatten(value)!));
+      expect(board.read()).toEqual(written);
+      const copy = unflatten(structuredClone(flatten(values)!));
+      expect(copy).toStrictEqual(structuredClone(values));
+      // The order of keys.
+      expect(JSON.stringify(copy)).toBe(JSON.stringify(values));
+    }),
+    { seed: 1, numRuns: 200 },
+  );
+});
+
+test("shared objects and cycles stay", () => {
+  const [first, second] = [{ next: {} }, { next: {} }];
+  first.next = first;
+  const copy = unflatten(flatten([first, second, first, second])!) as (typeof first)[];
+  expect(copy.map((one) => copy.indexOf(one))).toEqual([0, 1, 0, 1]);
+  expect(copy[0]!.next).toBe(copy[0]);
+});
+
+test("other values are left to the serializer", () => {
+  const others: unknown[] = [
+    new Array(2),
+    /a/.exec("a"),
+    Object.assign(new Array(1), { name: 1 }),
+    JSON.parse('{ "__proto__": 1 }'),
+    { [Symbol.iterator]: 1 },
+    new Proxy({}, {}),
+    Object.assign(new Date(), { name: 1 }),
+    new Map(),
+    1n,
+    JSON.parse("[".repeat(200) + "]".repeat(200)),
+  ];
+  expect(others.map((value) => flatten({ value }))).toEqual(others.map(() => undefined));
+});
