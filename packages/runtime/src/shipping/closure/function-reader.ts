@@ -218,7 +218,7 @@ function isNodeUrl(url: string | undefined): boolean {
   return url === undefined || url.startsWith("node:");
 }
 
-function isNativeText(text: string): boolean {
+export function isNativeText(text: string): boolean {
   return /\{\s*\[native code\]\s*\}\s*$/.test(text);
 }
 

@@ -38,6 +38,7 @@ const readingNames: ReadonlySet<string> = namesOf(`
   getOwnPropertyNames getPrototypeOf ownKeys fromCharCode fromCodePoint raw now UTC asIntN asUintN byteLength canParse getAll
   String Number Boolean BigInt Symbol RegExp TypeError RangeError DataView TextEncoder TextDecoder Collator NumberFormat DateTimeFormat
   encodeURI encodeURIComponent decodeURI decodeURIComponent atob btoa encode decode format digest hash randomUUID
+  ok assert equal strictEqual deepStrictEqual
   isDeepStrictEqual inspect basename dirname extname resolve all log info warn error debug`);
 
 const readingPattern =

@@ -1,7 +1,7 @@
 import { types } from "node:util";
 import { isBroadcast } from "../../broadcast/broadcast.ts";
 import type { AnyFunction } from "../../core/job.ts";
-import { threadReader } from "../closure/function-reader.ts";
+import { isNativeText, threadReader } from "../closure/function-reader.ts";
 import { threadInspector, variableIn, type LiveScope } from "../closure/inspector-session.ts";
 import { intrinsicPathOf, isStandardGlobal } from "../closure/intrinsics.ts";
 import { fileOf, isOwnFile } from "../project/project-paths.ts";
@@ -78,9 +78,12 @@ class Search {
     const fn = value as AnyFunction;
     if (declared.has(fn) || this.#visited.get(fn)?.has(holder) === true) return undefined;
     if (types.isProxy(fn) || this.#visited.size >= functionsMax[this.#effect]) return this.#doubt;
-    if (threadReader().isBuiltin(fn)) return this.#inBuiltin(fn, holder);
     const text = Function.prototype.toString.call(fn);
+    if (isNativeText(text)) return this.#inBuiltin(fn, holder);
     const { mayChange, uses } = effectsOfText(text);
+    // Most functions end here, without the inspector.
+    if (!mayChange && uses.length === 0 && !text.startsWith("class")) return undefined;
+    if (threadReader().isBuiltin(fn)) return this.#inBuiltin(fn, holder);
     const usesThis = uses.some(({ path }) => path.root === "this");
     if (!usesThis && this.#visited.has(fn)) return undefined;
     this.#visited.set(fn, (this.#visited.get(fn) ?? new Set()).add(holder));
@@ -103,9 +106,9 @@ class Search {
     if (typeof holder === "function" && /^(?:call|apply|bind)$/.test(fn.name))
       return this.inFunction({ value: holder });
     const path = intrinsicPathOf(fn)?.path ?? [];
+    if (path[0] !== "Math" && !isReadingName(path.at(-1) ?? fn.name)) return this.#doubt;
     // The result of a method may be an element of its receiver.
-    if (path[0] === "Math" || isReadingName(path.at(-1) ?? fn.name)) return this.#inContents(holder);
-    return this.#doubt;
+    return Array.isArray(holder) || types.isMap(holder) || types.isSet(holder) ? this.#inContents(holder) : undefined;
   }
 
   #inUse({ path: { keys }, kind }: PathUse, root: Held | undefined): Chain | undefined {

@@ -37,6 +37,7 @@ test.each([
   "(r) => size(r) + tools.size(r) + tools.twice(r) + size.call(null, r) + r.parts.map(size)",
   "(r) => readers.every((one) => one.check(r)) && readers[r.n].check(r)",
   "(r) => shared.value.get(r.n).label.trim() + new Money(r).format() + new Int8Array(count).fill(1)",
+  "(r) => performance.now()",
   "size.bind(null)",
   "String",
 ])("%s only reads", (text) => expect(named(text, "change")).toBeUndefined());
