@@ -11,7 +11,8 @@ type PeerClass = new (options: object) => {
 async function openPool(library: string): Promise<Pool> {
   if (library === "tutti") {
     const executor = (await import("@tutti/runtime")).createExecutor({ threads: 2 });
-    const call: Pool["call"] = (name, value) => executor.submit(tasks[name] as (value: unknown) => unknown, value);
+    const functions = { ...tasks };
+    const call: Pool["call"] = (name, value) => executor.submit(functions[name] as (value: unknown) => unknown, value);
     return { executor, call, close: () => executor.close() };
   }
   const { default: Peer } = (await import(library)) as { readonly default: PeerClass };

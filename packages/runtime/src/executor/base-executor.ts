@@ -8,7 +8,7 @@ import type { JobGraph } from "../core/job.ts";
 import type { SpeculationOptions } from "../core/scheduler.ts";
 import { RuntimeError } from "../runtime-error.ts";
 import { checkJob } from "./check-job.ts";
-import type { Executor } from "./executor.ts";
+import type { CloseOptions, Executor } from "./executor.ts";
 import type { AttemptOutput, Lane } from "./lane.ts";
 import { runJob } from "./run-job.ts";
 import { checkRunOptions } from "./option-checks.ts";
@@ -77,7 +77,7 @@ export function createExecutorFrom<Block, Code>(parts: ExecutorParts<Block, Code
       for (const { slices } of kept.get(key) ?? []) parts.drop(slices.flat());
       kept.delete(key);
     },
-    close: (options) => callLoop.work.close(options, end),
+    close: (options?: CloseOptions) => callLoop.work.close(options, end),
     [Symbol.asyncDispose]: () => callLoop.work.close(undefined, end),
   };
 }

@@ -67,7 +67,8 @@ export function createBlockStore({ memoryBytesMax, workBytesMax, spillDirectory 
     async close() {
       const socket = claiming && (await claiming);
       if (existsSync(directory)) rmSync(directory, { recursive: true, force: true });
-      await Promise.all([socket?.close(), sweeping]);
+      await socket?.close();
+      await sweeping;
     },
   };
 }

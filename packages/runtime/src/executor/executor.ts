@@ -131,4 +131,10 @@ export interface Executor extends Submitter, AsyncDisposable {
    * // => "executor-closed"
    */
   close(options?: CloseOptions): Promise<void>;
+  /**
+   * The same without options, so that `close` fits as a listener that gets other arguments.
+   * @example
+   * await Promise.resolve("done").then(executor.close); // => undefined
+   */
+  close(): Promise<void>;
 }

@@ -164,7 +164,8 @@ test.skipIf(process.platform === "win32")(
       );
     const namesAfterJob = async (): Promise<string[]> => {
       const executor = createThreadExecutor({ threadsMax: 1, spillDirectory });
-      await executor.run(splitAndEcho()).finally(() => executor.close());
+      await executor.run(splitAndEcho());
+      await executor.close();
       return readdirSync(spillDirectory);
     };
     await expect.poll(sockets, { timeout: 60_000 }).toHaveLength(1);

@@ -15,7 +15,7 @@ import { createCallLoop } from "../../calls/call-loop.ts";
 import { createSubmitter } from "../../calls/create-submitter.ts";
 import type { JobGraph } from "../../core/job.ts";
 import { checkJob } from "../../executor/check-job.ts";
-import type { Executor, JobResult, RunOptions } from "../../executor/executor.ts";
+import type { CloseOptions, Executor, JobResult, RunOptions } from "../../executor/executor.ts";
 import { checkLogger, eventListenerOf } from "../../logger.ts";
 import { RuntimeError } from "../../runtime-error.ts";
 import { captureJob } from "../wire/captured-job.ts";
@@ -189,7 +189,7 @@ export async function connectCluster(coord: string, options: ConnectClusterOptio
     },
     release: (key) => connection.release(key),
     reportStream: (report) => connection.reportStream(report),
-    close: (limits) => calls.work.close(limits, close),
+    close: (limits?: CloseOptions) => calls.work.close(limits, close),
     [Symbol.asyncDispose]: () => calls.work.close(undefined, close),
   });
   const executor = executorWith(async (job, run = {}) => {

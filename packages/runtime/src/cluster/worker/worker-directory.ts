@@ -18,7 +18,8 @@ export async function openWorkerDirectory(parent: string): Promise<WorkerDirecto
     path: directory,
     async remove() {
       rmSync(directory, { recursive: true, force: true });
-      await Promise.all([socket?.close(), cleaning]);
+      await socket?.close();
+      await cleaning;
     },
   };
 }

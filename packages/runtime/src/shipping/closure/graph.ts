@@ -34,7 +34,10 @@ export interface ModuleReference {
   readonly load: "import" | "require";
   /** The import attributes, such as `{ type: "json" }`. */
   readonly attributes?: Readonly<Record<string, string>>;
-  /** Vite's output for the module and its imports, in case Node.js cannot load them. */
+  /**
+   * Vite's output for the module and its imports, in case Node.js cannot load them.
+   * @internal
+   */
   readonly compiled?: CompiledModules;
 }
 

@@ -31,7 +31,7 @@ export function valuesAt(start: unknown, keys: readonly (string | undefined)[]):
 
 function memberOf(holder: unknown, key: string | symbol): Held {
   if (typeof key === "string" && key.startsWith("#")) return { value: undefined, isHidden: true };
-  for (let at = Object(holder) as object | null; at !== null && !types.isProxy(at); at = Object.getPrototypeOf(at)) {
+  for (let at = Object(holder) as object | null; at !== null && !types.isProxy(at); at = Reflect.getPrototypeOf(at)) {
     try {
       const property = Object.getOwnPropertyDescriptor(at, key);
       if (property === undefined) continue;
@@ -62,7 +62,7 @@ export function elementsOf(holder: unknown): readonly Held[] {
     return firstItems<unknown>(holder).map((value) => ({ value, holder }));
   if (types.isMap(holder)) return firstItems(holder).flatMap((entry) => [{ value: entry[1] }, { value: entry }]);
   const keys: (string | symbol)[] = [];
-  for (let at = holder as object | null; at !== null && !types.isProxy(at); at = Object.getPrototypeOf(at)) {
+  for (let at = holder as object | null; at !== null && !types.isProxy(at); at = Reflect.getPrototypeOf(at)) {
     if (intrinsicPathOf(at)?.path.at(-1) === "prototype") break;
     keys.push(...Reflect.ownKeys(at).slice(0, elementsMax));
   }
