@@ -65,8 +65,8 @@ const hiddenState: readonly { pattern: RegExp; within: RegExp; except: readonly 
     pattern: /\b(?:(?:\w*[fF]iles|storage)\.list|treeOf|dataFilesIn|withListing|readdir(?:Sync)?|opendir)\(/g,
     within:
       /^packages\/(?:dataset\/src\/(?:rdd|frame|warehouse|streaming\/sources|duckdb\/scan)|connectors\/src\/hive)\//,
-    // Two list a checkpoint, and two the files that a command must remove or must not adopt.
-    except: ["found-files.ts", "removed-files.ts", "drop-objects.ts", "create-table.ts"],
+    // Two list a checkpoint, and two the files that a command must remove or must not adopt. One compares a save with its job.
+    except: ["found-files.ts", "removed-files.ts", "drop-objects.ts", "create-table.ts", "holds-parts.ts"],
     instead: "list files with rows by findFiles or listTableFiles, which leave out what is not committed",
   },
   {

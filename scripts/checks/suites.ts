@@ -346,13 +346,6 @@ export const suites: readonly Suite[] = [
   },
   {
     kind: "interop",
-    name: "copies",
-    about: "generated RDD pipelines that read or change their rows, beside 0.1.3 and 0.1.4",
-    program: "scripts/installed/check-copies.ts",
-    nightly: "",
-  },
-  {
-    kind: "interop",
     name: "upgrade",
     about: "rolling upgrades of ensembles of 0.1.2 and of the last release, under load",
     program: "scripts/ensembles/check-upgrade.ts",

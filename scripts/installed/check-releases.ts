@@ -1,11 +1,13 @@
 // Runs the documented programs and the examples of each release on today's tarballs. They come from the history, so the clone must
 // not be shallow: npm run test:interop -- releases [--only 0.1.0,…]
 //   --sample   compiles all programs, but runs only every tenth, and those of the last release that doctest does not run
+//   --only copies   compares only generated RDD pipelines with 0.1.3 and 0.1.4
 import { parseArgs } from "node:util";
 import { chooseNames, createTally } from "@tutti/testkit";
 import { checkPrograms } from "../docs/check-programs.ts";
 import { documentPrograms, type DocumentProgram } from "../docs/document-programs.ts";
 import { root } from "../release/published-packages.mjs";
+import { checkCopies } from "./check-copies.ts";
 import { createProject } from "./project.ts";
 import { releaseTree } from "./release-tree.ts";
 import { releases } from "./releases.ts";
@@ -30,7 +32,9 @@ const versions = Object.keys(releases);
 const ofDoctest = new Set(documentPrograms(root).map(({ code }) => code));
 const project = createProject(doctestPackages());
 const tally = createTally();
-for (const release of chooseNames(versions, values.only)) {
+const chosen = chooseNames([...versions, "copies"], values.only);
+if (chosen.includes("copies") && !values.sample) await checkCopies(tally);
+for (const release of chosen.filter((name) => name !== "copies")) {
   console.log(`── release ${release}`);
   const tree = releaseTree(release);
   const isChosen = ({ code }: DocumentProgram, index: number): boolean =>

@@ -24,7 +24,6 @@ export { processClock, timerMsMax, type ProcessClock } from "./process-clock.ts"
 export { prometheusMetric, type MetricSample } from "./prometheus-metric.ts";
 export { raceAbort } from "./race-abort.ts";
 export { createBackoff, retry, type Backoff, type RetryPolicy } from "./retry.ts";
-export { ShortWait } from "./short-wait.ts";
 export { showValue } from "./show-value.ts";
 export {
   currentWarningSink,

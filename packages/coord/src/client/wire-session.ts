@@ -1,4 +1,4 @@
-import { createPrng, type EventNames, guardListeners, messageOf, ShortWait } from "@tutti/stdx";
+import { createPrng, type EventNames, guardListeners, messageOf } from "@tutti/stdx";
 import { EventEmitter } from "eventemitter3";
 import { CoordError, type CoordErrorCode } from "../coord-error.ts";
 import { errorCodes } from "../protocol/error-codes.ts";
@@ -19,6 +19,7 @@ import { Fifo } from "../core/fifo.ts";
 import { PendingCall, type Reply, type WireCallOptions } from "./pending-call.ts";
 import { probeServer } from "./probe-server.ts";
 import { type SaslClient, beginSaslClient } from "./sasl-client.ts";
+import { ShortWait } from "@tutti/link/short-wait";
 
 const eventNames: EventNames<SessionEvents> = { owner: "a session", names: { state: true } };
 

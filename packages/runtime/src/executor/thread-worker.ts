@@ -1,6 +1,6 @@
 // The program of a task thread. It runs one task at a time, and keeps stages, functions and broadcasts between tasks.
 import { parentPort } from "node:worker_threads";
-import { ShortWait } from "@tutti/stdx";
+import { ShortWait } from "@tutti/link/short-wait";
 import { reviveBroadcast, type Broadcast } from "../broadcast/broadcast.ts";
 import { callWithNotes, isThenable, type CallNote } from "../calls/call-notes.ts";
 import { transfersOf } from "../calls/moved.ts";

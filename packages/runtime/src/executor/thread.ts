@@ -1,6 +1,6 @@
 import { Worker, type WorkerOptions } from "node:worker_threads";
 import { messageOf } from "@tutti/stdx";
-import { ShortWait } from "@tutti/stdx";
+import { ShortWait } from "@tutti/link/short-wait";
 import type { CapturedBroadcast } from "../broadcast/broadcast.ts";
 import type { CallNote } from "../calls/call-notes.ts";
 import { readableFormat } from "../shipping/closure/wire.ts";

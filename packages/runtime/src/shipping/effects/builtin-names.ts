@@ -1,4 +1,4 @@
-// What built-in functions do to their receiver and their arguments, by name.
+// The effects of built-in functions on their receiver and their arguments, by name.
 
 const namesOf = (text: string): ReadonlySet<string> => new Set(text.trim().split(/\s+/));
 

@@ -12,13 +12,13 @@ import {
 } from "./builtin-names.ts";
 import { calleeOf, ValueOrigins, type Path } from "./value-origins.ts";
 
-/** What a function does with a value from outside, or needs it to be. */
+/** A use of a value from outside. `builtin` and `primitive` are conditions that the value must meet. */
 export interface PathUse {
   readonly path: Path;
   readonly kind: "mention" | "call" | "builtin" | "primitive" | "compare" | "search";
 }
 
-/** What the text of a function shows. */
+/** The effects that the text of a function shows. */
 export interface TextEffects {
   /** True if it may change an object that it has not created, whatever its variables hold. */
   readonly mayChange: boolean;

@@ -10,7 +10,7 @@ export interface Path {
   readonly keys: readonly (string | undefined)[];
 }
 
-/** Where a value comes from. */
+/** The source of a value. */
 export type Origin =
   | Path
   /** An object that the function has created, if `maker` is built in and `length` is a number. Its contents may be older. */
