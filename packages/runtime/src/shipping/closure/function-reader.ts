@@ -262,11 +262,13 @@ interface Around {
 }
 
 function capturesOf(analysis: FunctionAnalysis, around: Around): [string, Captured][] {
+  // A class also lacks the variables that only its definition has used, and another variable of its file may have such a name.
+  const testing = analysis.isClass ? analysis.source : around.script.source;
   const captures: [string, Captured][] = [];
   for (const [name, isUsed] of analysis.freeNames) {
     const captured = captureName(name, around);
     if (captured !== undefined) captures.push([name, captured]);
-    else if (isUsed && !isStandardGlobal(name) && !isTested(name, around.script)) {
+    else if (isUsed && !isStandardGlobal(name) && !isTested(name, testing)) {
       throw refuse(
         "E_UNRESOLVED",
         around.path(),
@@ -280,8 +282,8 @@ function capturesOf(analysis: FunctionAnalysis, around: Around): [string, Captur
   return captures;
 }
 
-/** True if a file tests a name with `typeof`. It is then a global of other platforms, such as `window`, and stays unresolved. */
-function isTested(name: string, { source }: Script): boolean {
+/** True if some code tests a name with `typeof`. It is then a global of other platforms, such as `window`, and stays unresolved. */
+function isTested(name: string, source: string): boolean {
   return new RegExp(String.raw`\btypeof[\s(]+${name.replaceAll("$", "\\$")}(?![\w$.[])`).test(source);
 }
 
