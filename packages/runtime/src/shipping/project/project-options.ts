@@ -32,7 +32,7 @@ export function checkProject(caller: string, options: ProjectOptions = {}): Chec
   checkOptions(`${caller}: project`, options, optionNames);
   const patternsOf = (name: "include" | "exclude"): readonly string[] => {
     const patterns = options[name] ?? [];
-    if (!(patterns instanceof Array) || patterns.some((one) => typeof one !== "string" || one.startsWith("../..")))
+    if (!(patterns instanceof Array) || patterns.some((one) => typeof one !== "string" || one.startsWith("..")))
       reject(`${name} must be an array of patterns below the root`, patterns);
     return patterns.map((one) => one.replace(/^\.\//, "/"));
   };

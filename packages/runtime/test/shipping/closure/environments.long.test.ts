@@ -115,7 +115,7 @@ interface PoolReport {
 }
 
 describe("in the other pools of vitest", () => {
-  const vitest = join(createRequire(import.meta.url).resolve("vitest/package.json"), "../..", "vitest.mjs");
+  const vitest = join(createRequire(import.meta.url).resolve("vitest/package.json"), "..", "vitest.mjs");
   const root = fileURLToPath(new URL("../../../../..", import.meta.url));
   const pools = ["threads", "vmThreads", "vmForks"] as const;
 

@@ -94,11 +94,7 @@ test("unpacking writes nothing outside its folder", async () => {
   const [bundle, outside] = [bundleOf(writeFolder(shop)), writeFolder()];
   const file = (name: string): WriteEntry => new WriteEntry({ path: name }, "text");
   const link = new WriteEntry({ path: "link", type: "SymbolicLink", linkpath: outside });
-  for (const entries of [
-    [file(`${"../../".repeat(20)}${outside}/a`)],
-    [file(`${outside}/a`)],
-    [link, file("link/a")],
-  ]) {
+  for (const entries of [[file(`${"../".repeat(20)}${outside}/a`)], [file(`${outside}/a`)], [link, file("link/a")]]) {
     const archive = Buffer.concat([...createSync({ preservePaths: true }, entries)]);
     await expect(unpackBundle({ ...bundle, project: { ...bundle.project!, archive } }, writeFolder())).rejects.toThrow(
       /path|link/,
