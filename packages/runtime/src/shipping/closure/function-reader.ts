@@ -145,18 +145,18 @@ export class FunctionReader {
     return [...this.#inspector.namesBesideElements(value), ...Object.getOwnPropertySymbols(value)];
   }
 
-  /** True for functions and classes of the engine and of Node.js. */
-  isBuiltin(fn: AnyFunction): boolean {
+  /** True for functions and classes of the engine and of Node.js. `internals` saves a request to the inspector. */
+  isBuiltin(fn: AnyFunction, internals?: FunctionInternals): boolean {
     const known = this.#builtins.get(fn);
     if (known !== undefined) return known;
-    const isBuiltin = isNativeText(sourceTextOf(fn)) || this.#isFromNode(fn);
+    const isBuiltin = isNativeText(sourceTextOf(fn)) || this.#isFromNode(fn, internals);
     this.#builtins.set(fn, isBuiltin);
     return isBuiltin;
   }
 
-  #isFromNode(fn: AnyFunction): boolean {
+  #isFromNode(fn: AnyFunction, internals: FunctionInternals | undefined): boolean {
     if (this.#inspector === undefined) return false;
-    const { scriptId } = this.#inspector.internalsOf(fn);
+    const { scriptId } = internals ?? this.#inspector.internalsOf(fn);
     return scriptId === undefined || isNodeUrl(this.#inspector.urlOf(scriptId));
   }
 

@@ -44,6 +44,7 @@ export function findEffect(
 ): (() => string) | undefined {
   const search = new Search(effect, true);
   for (const fn of functions) {
+    if (effect === "change") search.functionCount = 0;
     const chain = search.inFunction({ value: fn });
     if (chain !== undefined) return () => nameOf(chain);
   }
@@ -60,6 +61,8 @@ const functionsMax = { change: 200, comparison: 30 } as const;
 const objectsMax = 2_000;
 
 class Search {
+  /** Number of functions that were read for the current root. */
+  functionCount: number = 0;
   readonly #effect: "change" | "comparison";
   readonly #readsVariables: boolean;
   /** The result for code that cannot be followed. */
@@ -77,23 +80,25 @@ class Search {
   inFunction({ value, holder }: Held): Chain | undefined {
     const fn = value as AnyFunction;
     if (declared.has(fn) || this.#visited.get(fn)?.has(holder) === true) return undefined;
-    if (types.isProxy(fn) || this.#visited.size >= functionsMax[this.#effect]) return this.#doubt;
+    if (types.isProxy(fn) || this.functionCount >= functionsMax[this.#effect]) return this.#doubt;
     const text = Function.prototype.toString.call(fn);
     if (isNativeText(text)) return this.#inBuiltin(fn, holder);
     const { mayChange, uses } = effectsOfText(text);
+    const isClass = /^class\b/.test(text);
     // Most functions end here, without the inspector.
-    if (!mayChange && uses.length === 0 && !text.startsWith("class")) return undefined;
-    if (threadReader().isBuiltin(fn)) return this.#inBuiltin(fn, holder);
+    if (!mayChange && uses.length === 0 && !isClass) return undefined;
     const usesThis = uses.some(({ path }) => path.root === "this");
     if (!usesThis && this.#visited.has(fn)) return undefined;
+    const internals = this.#readsVariables ? threadInspector()?.internalsOf(fn) : undefined;
+    if (threadReader().isBuiltin(fn, internals)) return this.#inBuiltin(fn, holder);
+    this.functionCount += 1;
     this.#visited.set(fn, (this.#visited.get(fn) ?? new Set()).add(holder));
     if (mayChange && this.#effect === "change") return [fn];
-    const scopes = this.#readsVariables && uses.length > 0 ? threadInspector()?.internalsOf(fn).scopes : undefined;
-    const isClass = /^class\b/.test(text);
     const base: unknown = Object.getPrototypeOf(fn);
     const rest =
-      firstOf(uses, (use) => this.#inUse(use, rootOf(use.path.root, scopes, isClass ? undefined : holder))) ??
-      (isClass && base !== Function.prototype ? this.inFunction({ value: base }) : undefined);
+      firstOf(uses, (use) =>
+        this.#inUse(use, rootOf(use.path.root, internals?.scopes, isClass ? undefined : holder)),
+      ) ?? (isClass && base !== Function.prototype ? this.inFunction({ value: base }) : undefined);
     return rest && [fn, ...rest];
   }
 
@@ -101,7 +106,10 @@ class Search {
     if (fn.name.startsWith("bound ")) {
       const bound = this.#readsVariables ? threadInspector()?.internalsOf(fn).bound : undefined;
       if (bound === undefined) return this.#doubt;
-      return this.inFunction({ value: bound.target, holder: bound.receiver }) ?? this.#inValue({ value: bound.args });
+      return (
+        this.inFunction({ value: bound.target, holder: bound.receiver }) ??
+        firstOf(bound.args, (value) => this.#inValue({ value }))
+      );
     }
     if (typeof holder === "function" && /^(?:call|apply|bind)$/.test(fn.name))
       return this.inFunction({ value: holder });
@@ -126,24 +134,28 @@ class Search {
     const isUnknown =
       found.some(({ isHidden }) => isHidden === true) || !found.some(({ value }) => typeof value === "function");
     const mayChange = kind === "call" && isUnknown && !isReadingName(keys.at(-1) ?? "");
-    return (mayChange ? this.#doubt : undefined) ?? firstOf(found, (one) => this.#inValue(one));
+    // A getter gets no row.
+    return (
+      (mayChange ? this.#doubt : undefined) ??
+      firstOf(found, (one) => (one.isHidden === true ? undefined : this.#inValue(one)))
+    );
   }
 
   #inValue(held: Held): Chain | undefined {
     return typeof held.value === "function" ? this.inFunction(held) : this.#inContents(held.value);
   }
 
-  /** An object that is used as a whole may end up as the receiver of any call, so all functions in it count. */
+  /** An object that is used as a whole may end up as the receiver of any call, so its methods with trusted names count. */
   #inContents(root: unknown): Chain | undefined {
     const pending = [root];
     for (let index = 0; index < Math.min(pending.length, objectsMax); index += 1) {
       const object = pending[index];
       if (typeof object !== "object" || object === null || this.#scanned.has(object)) continue;
       this.#scanned.add(object);
-      if (types.isProxy(object)) return this.#doubt;
-      if (intrinsicPathOf(object) !== undefined) continue;
+      if (types.isProxy(object) || intrinsicPathOf(object) !== undefined) continue;
       for (const held of isBroadcast(object) ? valuesAt(object, ["value"]) : elementsOf(object)) {
-        const chain = typeof held.value === "function" ? this.inFunction(held) : undefined;
+        const chain =
+          typeof held.value === "function" && isReadingName(String(held.key)) ? this.inFunction(held) : undefined;
         if (chain !== undefined) return chain;
         if (typeof held.value === "object") pending.push(held.value);
       }

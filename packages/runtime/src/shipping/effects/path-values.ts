@@ -6,6 +6,7 @@ import { intrinsicPathOf } from "../closure/intrinsics.ts";
 export interface Held {
   readonly value: unknown;
   readonly holder?: unknown;
+  readonly key?: string | symbol;
   /** True if `value` is a getter or a proxy, so that only running it would show the rest of the path. */
   readonly isHidden?: boolean;
 }
@@ -66,7 +67,7 @@ export function elementsOf(holder: unknown): readonly Held[] {
     if (intrinsicPathOf(at)?.path.at(-1) === "prototype") break;
     keys.push(...Reflect.ownKeys(at).slice(0, elementsMax));
   }
-  return keys.filter((key) => key !== "constructor").map((key) => memberOf(holder, key));
+  return keys.filter((key) => key !== "constructor").map((key) => ({ ...memberOf(holder, key), key }));
 }
 
 export function firstItems<T>(items: Iterable<T>): readonly T[] {

@@ -11,7 +11,8 @@ const variables = `
   const shared = broadcast(new Map([[1, { label: "a" }]])), isOpen = (r) => r.status === Status.open;
   class Money { constructor(r) { this.n = r.n; } format() { return this.n.toFixed(2); } }
   class Fixer { constructor(r) { this.r = r; } fix() { this.r.n = 0; } }
-  class Child extends Fixer {}`;
+  class Child extends Fixer {}
+  const fixer = new Fixer({}), fixers = new Set([fixer])`;
 
 const functionOf = (text: string): (() => unknown) =>
   (runInThisContext(`(broadcast) => { ${variables}; return (${text}); }`) as (make: unknown) => () => unknown)(
@@ -38,6 +39,7 @@ test.each([
   "(r) => readers.every((one) => one.check(r)) && readers[r.n].check(r)",
   "(r) => shared.value.get(r.n).label.trim() + new Money(r).format() + new Int8Array(count).fill(1)",
   "(r) => performance.now()",
+  "(r) => r.owner === fixer || fixers.has(r.owner) || [r, fixer]",
   "size.bind(null)",
   "String",
 ])("%s only reads", (text) => expect(named(text, "change")).toBeUndefined());
@@ -74,6 +76,7 @@ test.each([
   "(r) => pass(changers.get('a'), r)",
   "(r) => new Child(r).fix()",
   "(r) => kept.push(r)",
+  "(r) => fixers.forEach((one) => one.fix(r))",
   "([fn, r]) => fn(r)",
   "([fn, r]) => r.items.map(fn)",
   "([rule, r]) => rule.applyTo(r)",
