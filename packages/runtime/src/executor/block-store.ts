@@ -67,7 +67,7 @@ export function createBlockStore({ memoryBytesMax, workBytesMax, spillDirectory 
     async close() {
       const socket = claiming && (await claiming);
       if (existsSync(directory)) rmSync(directory, { recursive: true, force: true });
-      await socket?.close();
+      socket?.close();
       await sweeping;
     },
   };

@@ -18,7 +18,7 @@ export async function openWorkerDirectory(parent: string): Promise<WorkerDirecto
     path: directory,
     async remove() {
       rmSync(directory, { recursive: true, force: true });
-      await socket?.close();
+      socket?.close();
       await cleaning;
     },
   };
