@@ -20,6 +20,7 @@ export {
   type WatchedChange,
   type WatchOptions,
 } from "./client/session.ts";
+export { type SharedDirectory } from "./client/shared-directory.ts";
 export { type SessionEvents, type SessionState } from "./core/client/session-state.ts";
 export { type ClientTls } from "./client/socket-channel.ts";
 export { type Transaction, type TransactionCreated } from "./client/transaction.ts";

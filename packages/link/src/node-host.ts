@@ -5,11 +5,7 @@ import { processClock } from "@tutti/stdx";
 import type { SocketServerOptions, LinkAddress, SocketServer, LinkHost } from "./link-host.ts";
 import type { LinkTls } from "./link-options.ts";
 import { listenOn } from "./sockets/listen-on.ts";
-
-/** Returns the module for TLS. It takes 6 MB of memory, which links without TLS do not need. */
-export function loadTls(): typeof Tls {
-  return process.getBuiltinModule("node:tls");
-}
+import { loadTls } from "./sockets/load-tls.ts";
 
 function contextOf(tls: LinkTls): Tls.SecureContextOptions {
   const { cert, key, ca, passphrase, crl, minVersion = "TLSv1.2", maxVersion, ciphers } = tls;

@@ -1,6 +1,6 @@
 import type { TLSSocket } from "node:tls";
 import type { LinkSocket } from "./link-host.ts";
-import { loadTls } from "./node-host.ts";
+import { loadTls } from "./sockets/load-tls.ts";
 
 /** The certificate of a peer, whose chain is verified. */
 export interface PeerCertificate {

@@ -28,6 +28,7 @@ function help(): string {
 
 ${lines.join("")}
 The commands of the second group work with any ZooKeeper server: --server host:port,host:port/chroot.
+With --directory DIR they use the tree that the processes of this machine share there.
 For the options of a command, use COMMAND --help. tutti-coord --version prints the version.
 Exit status: 0 success, 1 the server returned an error, 2 wrong command line, 3 no server responded.
 `;

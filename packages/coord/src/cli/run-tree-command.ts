@@ -1,10 +1,13 @@
+import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { parseArgs, type ParseArgsOptionsConfig } from "node:util";
 import { messageOf } from "@tutti/stdx";
 import { CoordError } from "../coord-error.ts";
 import { connect } from "../client/connect.ts";
 import type { ConnectOptions } from "../client/connect-options.ts";
+import type { SharedDirectory } from "../client/shared-directory.ts";
 import type { ClientTls } from "../client/socket-channel.ts";
+import { treeFolderOf } from "../directory/tree-folder.ts";
 import { dump, restore } from "./dump-commands.ts";
 import { exitCodeOf, exitCodes } from "./exit-codes.ts";
 import { get, ls, stat, watch } from "./read-commands.ts";
@@ -31,6 +34,7 @@ const timeoutMsDefault = 10_000;
 
 const commonOptions = {
   server: { type: "string" },
+  directory: { type: "string" },
   json: { type: "boolean" },
   auth: { type: "string", multiple: true },
   "timeout-ms": { type: "string" },
@@ -43,6 +47,7 @@ const commonOptions = {
 } as const satisfies ParseArgsOptionsConfig;
 
 const commonHelp = `  --server HOSTS       host:port,host:port/chroot; default ${serverDefault}
+  --directory DIR      use the tree of a shared directory instead of a server
   --json               print the result as JSON; 64-bit values are strings
   --auth SCHEME:ID     credentials, such as digest:user:password; can be repeated
   --timeout-ms N       maximum time to connect, default ${timeoutMsDefault}
@@ -87,6 +92,18 @@ async function connectOptionsOf(args: CommandArguments, signal: AbortSignal): Pr
   };
 }
 
+function targetOf(args: CommandArguments): string | SharedDirectory {
+  const [server, directory] = [args.text("server"), args.text("directory")];
+  if (directory === undefined) return server ?? serverDefault;
+  if (server !== undefined) throw new CoordError("invalid-options", "give either --server or --directory");
+  // A mistyped path must not look like an empty tree.
+  if (existsSync(treeFolderOf(directory))) return { directory };
+  throw new CoordError(
+    "invalid-options",
+    `--directory must be a directory that a program has connected to, got ${directory}`,
+  );
+}
+
 function parse(name: string, command: TreeCommand, given: readonly string[]): CommandArguments {
   const options: ParseArgsOptionsConfig = { ...commonOptions, ...command.options };
   try {
@@ -119,7 +136,7 @@ export async function runTreeCommand(name: string, given: readonly string[], io:
       return exitCodes.ok;
     }
     const options = await connectOptionsOf(args, io.signal);
-    const session = await connect(args.text("server") ?? serverDefault, options);
+    const session = await connect(targetOf(args), options);
     try {
       await command.run({ session, args, io, json });
     } finally {

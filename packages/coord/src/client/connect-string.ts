@@ -20,9 +20,10 @@ export function parseConnectString(text: string): ConnectTarget {
   const hosts = list.split(",").map((part) => {
     const parsed = parseAddress(part.trim(), portDefault);
     if (parsed === undefined || parsed.port === 0) {
+      const hint = list === "" ? "; for a shared directory, use { directory }" : "";
       throw new CoordError(
         "invalid-options",
-        `each server in the connect string "${text}" must be host:port, got "${part}"`,
+        `each server in the connect string "${text}" must be host:port, got "${part}"${hint}`,
       );
     }
     return parsed;

@@ -1,11 +1,12 @@
 import { checkOptions, formatAddress, type OptionRules, processClock } from "@tutti/stdx";
 import { CoordError } from "../coord-error.ts";
-import type { ByteChannel, Dialable } from "../ports/byte-channel.ts";
+import { type ByteChannel, type Dialable, sameThread } from "../ports/byte-channel.ts";
 import { ClientSession } from "./client-session.ts";
 import { validatePath } from "./client-path.ts";
 import { type ConnectOptions, type ResolvedConnectOptions, resolveConnectOptions } from "./connect-options.ts";
 import { parseConnectString } from "./connect-string.ts";
 import type { Session } from "./session.ts";
+import { isSharedDirectory, optionsInDirectory, pathOf, type SharedDirectory } from "./shared-directory.ts";
 import { WireSession, type WireTarget } from "./wire-session.ts";
 import { createSocketChannel } from "./socket-channel.ts";
 
@@ -22,15 +23,24 @@ const optionRules: OptionRules<ConnectOptions> = {
   },
 };
 
-function targetOf(target: string | Dialable, { tls, unref }: ResolvedConnectOptions): WireTarget {
+async function targetOf(
+  target: string | Dialable | SharedDirectory,
+  options: ResolvedConnectOptions,
+): Promise<WireTarget> {
   const clock = processClock;
+  if (isSharedDirectory(target)) {
+    const directory = pathOf(target);
+    return (await import("../directory/join-directory.ts")).joinDirectory(directory, options);
+  }
   if (typeof target !== "string") {
     if (typeof target?.dial !== "function") {
-      throw new CoordError("invalid-options", "connect: server must be a host:port string or an in-process server");
+      const rule = "server must be a host:port string, { directory } or an in-process server";
+      throw new CoordError("invalid-options", `connect: ${rule}`);
     }
     const nameOf = (): string => "the in-process server";
-    return { chroot: "", hostCount: 1, dial: () => target.dial(), clock, nameOf };
+    return { chroot: "", hostCount: 1, dial: () => target.dial(sameThread), clock, nameOf };
   }
+  const { tls, unref } = options;
   const { hosts, chroot } = parseConnectString(target);
   const dial = (index: number): ByteChannel => {
     const { host, port } = hosts[index] as (typeof hosts)[number];
@@ -41,42 +51,47 @@ function targetOf(target: string | Dialable, { tls, unref }: ResolvedConnectOpti
 }
 
 /**
- * Opens a session with a ZooKeeper ensemble, or with a server in the same process. Resolves when a server has accepted
- * the session.
+ * Opens a session with the processes that share a directory, with a ZooKeeper ensemble, or with a server in the same process.
+ * Resolves when a server has accepted the session.
  *
  * ```ts
  * import { connect, text } from "@tutti/coord";
- * import { startServer } from "@tutti/coord/server";
  *
- * const server = await startServer();
- * const session = await connect(server.connectString, { renew: true }); // renew: a new session after a long outage
- * await session.create("/greeting", "hello");
+ * const session = await connect({ directory: ".tutti" }); // or connect("zk1:2181,zk2:2181", { renew: true })
+ * await session.createOrSet("/greeting", "hello");
  * console.log(await session.getAs("/greeting", text)); // => hello
  * await session.close();
- * await server.close();
  * ```
  */
-export async function connect(server: string | Dialable, options: ConnectOptions = {}): Promise<Session> {
+export async function connect(
+  server: string | Dialable | SharedDirectory,
+  options: ConnectOptions = {},
+): Promise<Session> {
   options ??= {};
   const resolved = resolveConnectOptions(options);
   const { auth = [], chroot: below = "/", signal, acl } = options;
   checkOptions("connect", options, { ...resolved, auth, chroot: below, signal, acl }, optionRules);
   checkOptions("connect: sasl", options.sasl, { user: true, password: true });
   for (const entry of auth) checkOptions("connect: an entry of auth", entry, { scheme: true, credential: true });
-  const { chroot, ...target } = targetOf(server, resolved);
   validatePath(below, "connect");
+  const credentials = auth.map(({ scheme, credential }) => ({
+    authType: 0,
+    scheme,
+    auth: new TextEncoder().encode(credential),
+  }));
+  const effective = isSharedDirectory(server) ? { ...resolved, ...optionsInDirectory(options) } : resolved;
+  const { chroot, ...target } = await targetOf(server, effective);
   const root = below === "/" ? chroot : `${chroot}${below}`;
-  const wire = new WireSession(resolved, { chroot: root, ...target });
-  for (const { scheme, credential } of auth) {
-    wire.addAuth({ authType: 0, scheme, auth: new TextEncoder().encode(credential) });
-  }
+  const wire = new WireSession(effective, { chroot: root, ...target });
+  for (const entry of credentials) wire.addAuth(entry);
   const session = new ClientSession(wire, acl);
   wire.start();
   try {
     await session.connected({ signal, timeoutMs: resolved.connectTimeoutMs });
   } catch (thrown) {
     await session.close();
-    const reason = typeof server === "string" ? undefined : server.explainWait?.();
+    const silence = target.directory && `${target.nameOf?.(0)} does not respond`;
+    const reason = silence ?? (server as Partial<Dialable>).explainWait?.();
     throw withLastCause(thrown, reason === undefined ? wire.lastCause : new Error(reason));
   }
   return session;

@@ -1,4 +1,5 @@
-import { CoordError } from "../coord-error.ts";
+import { warnLate } from "@tutti/stdx";
+import { CoordError, type CoordErrorCode } from "../coord-error.ts";
 import type { SessionState } from "../core/client/session-state.ts";
 import type { Logger } from "../ports/logger.ts";
 
@@ -14,6 +15,7 @@ export class ConnectionReport {
   #hasBegun = false;
   #cause: Error | undefined;
   #refusal = "the server rejected the credentials";
+  #refusalCode: CoordErrorCode = "auth-failed";
   #isEndedByServer = false;
 
   constructor(logger: Logger | undefined, nameOf: (host: number) => string) {
@@ -28,6 +30,24 @@ export class ConnectionReport {
 
   get refusal(): string {
     return this.#refusal;
+  }
+
+  get refusalCode(): CoordErrorCode {
+    return this.#refusalCode;
+  }
+
+  /**
+   * Returns true if the last attempt failed because the shared directory cannot be used. A running session waits with a warning
+   * for a failed disk, which may only be full, so that it keeps its locks.
+   */
+  judgeStorage(): boolean {
+    const cause = this.#cause;
+    if (!(cause instanceof CoordError) || !cause.code.startsWith("storage-")) return false;
+    const isFinal = !this.#hasBegun || cause.code !== "storage-failed";
+    const effect = isFinal ? "the session has ended" : "calls wait until that is fixed";
+    if (this.#hasBegun) warnLate("TUTTI_OPERATION", `${cause.plainMessage}; ${effect}`, this.#logger);
+    [this.#refusalCode, this.#refusal] = [cause.code, cause.plainMessage];
+    return isFinal;
   }
 
   dialed(host: number): void {
@@ -48,7 +68,7 @@ export class ConnectionReport {
   }
 
   refused(reason: string): void {
-    this.#refusal = reason;
+    [this.#refusalCode, this.#refusal] = ["auth-failed", reason];
   }
 
   /** The connection or the attempt has ended. Without an error, the server has closed it. */

@@ -1,5 +1,3 @@
-import { createHash, randomBytes } from "node:crypto";
-
 /** The client's next step in a SASL exchange. */
 export type SaslClientStep =
   | { readonly kind: "send"; readonly token: Uint8Array }
@@ -13,7 +11,8 @@ export interface SaslClient {
 const digestUri = "zookeeper/zk-sasl-md5";
 
 function md5(...parts: readonly (string | Uint8Array)[]): Buffer {
-  const hash = createHash("md5");
+  // Programs without SASL start sooner without this module.
+  const hash = process.getBuiltinModule("node:crypto").createHash("md5");
   for (const part of parts) hash.update(part);
   return hash.digest();
 }
@@ -31,7 +30,7 @@ function directiveOf(challenge: string, name: string): string | undefined {
 
 /** The client side of SASL DIGEST-MD5 (RFC 2831). At the end, the server must prove that it knows the password, too. */
 export function beginSaslClient({ user, password }: { readonly user: string; readonly password: string }): SaslClient {
-  const cnonce = randomBytes(24).toString("base64");
+  const cnonce = Buffer.from(crypto.getRandomValues(new Uint8Array(24))).toString("base64");
   let expected: string | undefined;
   const respond = (challenge: string): SaslClientStep => {
     const nonce = directiveOf(challenge, "nonce");

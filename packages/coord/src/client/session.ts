@@ -125,7 +125,7 @@ export interface Session extends AsyncDisposable {
    */
   readonly id: bigint;
   /**
-   * The session timeout that was negotiated with the server.
+   * The session timeout that was negotiated with the server. `Infinity` in a shared directory.
    * @example
    * session.timeoutMs; // => 10000
    */

@@ -1,5 +1,6 @@
 import { connect as connectTcp, isIP, type Socket } from "node:net";
-import { connect as connectTls, type ConnectionOptions, createSecureContext } from "node:tls";
+import type { ConnectionOptions } from "node:tls";
+import { loadTls } from "@tutti/link/sockets";
 import { messageOf } from "@tutti/stdx";
 import { CoordError } from "../coord-error.ts";
 import type { ByteChannel } from "../ports/byte-channel.ts";
@@ -13,7 +14,7 @@ export type ClientTls = Pick<
 /** Throws `invalid-options` if the certificates or keys are not usable. Each connection would fail with them. */
 export function checkTls(tls: ClientTls): void {
   try {
-    createSecureContext(tls);
+    loadTls().createSecureContext(tls);
   } catch (cause) {
     const reason = messageOf(cause);
     throw new CoordError("invalid-options", `invalid tls options: ${reason}`, { cause });
@@ -28,19 +29,17 @@ export interface SocketOptions {
   readonly unref: boolean;
 }
 
-/**
- * Creates a TCP or TLS connection to a server. Resolves the host name for each connection. The first write of a turn of
- * the event loop is sent at once, because it may be the only one. All further writes of the turn are sent together.
- */
+/** Creates a TCP or TLS connection to a server. Resolves the host name for each connection. */
 export function createSocketChannel({ host, port, tls, unref }: SocketOptions): ByteChannel {
   let socket: Socket | undefined;
-  let isCorked = false;
+  let send: ByteChannel["send"] | undefined;
   return {
     open: (listener) => {
       const isSecure = tls !== undefined;
       const name = isSecure && isIP(host) === 0 ? { servername: host } : {};
-      const made = isSecure ? connectTls({ host, port, ...name, ...tls }) : connectTcp({ host, port });
+      const made = isSecure ? loadTls().connect({ host, port, ...name, ...tls }) : connectTcp({ host, port });
       socket = made;
+      send = batchWrites(made);
       let cause: Error | undefined;
       made.setNoDelay(true);
       if (unref) made.unref();
@@ -49,19 +48,27 @@ export function createSocketChannel({ host, port, tls, unref }: SocketOptions): 
       made.on("error", (error: Error) => (cause = error));
       made.on("close", () => listener.closed(cause));
     },
-    send: (bytes) => {
-      const open = socket;
-      if (open === undefined) return;
-      open.write(bytes);
-      if (isCorked) return;
-      isCorked = true;
-      open.cork();
-      process.nextTick(() => {
-        isCorked = false;
-        open.uncork();
-      });
-    },
+    send: (bytes) => send?.(bytes),
     close: () => socket?.end(),
     destroy: () => socket?.destroy(),
+  };
+}
+
+/**
+ * Returns a function that writes to a socket. The first write of a turn of the event loop is sent at once, because it may be
+ * the only one. All further writes of the turn are sent together.
+ */
+export function batchWrites(socket: Socket): ByteChannel["send"] {
+  let isCorked = false;
+  const uncork = (): void => {
+    isCorked = false;
+    socket.uncork();
+  };
+  return (bytes) => {
+    socket.write(bytes);
+    if (isCorked) return;
+    isCorked = true;
+    socket.cork();
+    process.nextTick(uncork);
   };
 }

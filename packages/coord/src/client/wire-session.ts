@@ -3,7 +3,7 @@ import { EventEmitter } from "eventemitter3";
 import { CoordError, type CoordErrorCode } from "../coord-error.ts";
 import { errorCodes } from "../protocol/error-codes.ts";
 import { ConnectionReport } from "./connection-report.ts";
-import { ConnectionLife, type LifeEffect, type LifeInput } from "../core/client/connection-life.ts";
+import { ConnectionLife, type DirectoryLife, type LifeEffect, type LifeInput } from "../core/client/connection-life.ts";
 import { isFinal, type SessionEvents, type SessionState } from "../core/client/session-state.ts";
 import { WatchRegistry } from "../core/client/watch-registry.ts";
 import type { ByteChannel } from "../ports/byte-channel.ts";
@@ -43,6 +43,11 @@ export interface WireTarget {
   readonly clock: ClientClock;
   /** Name of a host for messages, such as `10.0.0.1:2181`. */
   readonly nameOf?: (host: number) => string;
+  /** Set for a shared directory. Its hosts recognize a write that is sent again, so a new host fails no call. */
+  readonly directory?: DirectoryLife & {
+    /** Gives up the membership after the session has ended. */
+    leave(): Promise<void>;
+  };
 }
 
 /** Executes the effects of `ConnectionLife`, and matches replies with calls. */
@@ -55,6 +60,7 @@ export class WireSession {
   readonly #life: ConnectionLife;
   readonly #dialHost: (host: number) => ByteChannel;
   readonly #clock: ClientClock;
+  readonly #directory: WireTarget["directory"];
   readonly #auths: AuthRequest[] = [];
   readonly #unsent = new Fifo<PendingCall>();
   readonly #sent = new Fifo<PendingCall>();
@@ -71,6 +77,7 @@ export class WireSession {
   #cancelTimer: (() => void) | undefined;
   readonly #report: ConnectionReport;
   #closing: Promise<void> | undefined;
+  #leaving: Promise<void> | undefined;
   /**
    * True once a server has rejected a persistent watch. It stays true for this session, because each attempt costs a
    * connection.
@@ -80,14 +87,15 @@ export class WireSession {
   /** Send times of the pings in flight. A reply proves the time of its own ping, not of a later one. */
   #pings = new Fifo<number>();
 
-  constructor(options: ResolvedConnectOptions, { chroot, hostCount, dial, clock, nameOf }: WireTarget) {
+  constructor(options: ResolvedConnectOptions, { chroot, hostCount, dial, clock, nameOf, directory }: WireTarget) {
     this.#report = new ConnectionReport(options.logger, nameOf ?? (() => "the server"));
     this.chroot = chroot;
     this.options = options;
     this.#dialHost = dial;
     this.#clock = clock;
+    this.#directory = directory;
     this.#decoder = new FrameDecoder(options.replyBytesMax);
-    this.#life = new ConnectionLife({ ...options, hostCount, prng: createPrng(options.seed) });
+    this.#life = new ConnectionLife({ ...options, hostCount, directory, prng: createPrng(options.seed) });
   }
 
   get state(): SessionState {
@@ -143,12 +151,13 @@ export class WireSession {
       await this.call({ type: "closeSession" }, { timeoutMs }).catch(() => undefined);
     }
     this.#step({ kind: "end", state: "closed" });
+    await this.#leaving;
   }
 
   #rejection(): [CoordErrorCode, string] | undefined {
     const { state } = this;
     if (state === "closed") return ["closed", "the session was closed"];
-    if (state === "refused") return ["auth-failed", this.#report.refusal];
+    if (state === "refused") return [this.#report.refusalCode, this.#report.refusal];
     if (state === "expired") return ["session-expired", "the session has expired; connect again, or use renew: true"];
     const { callsMax } = this.options;
     if (this.#unsent.length + this.#sent.length < callsMax) return undefined;
@@ -167,15 +176,15 @@ export class WireSession {
 
   #send(call: PendingCall): void {
     if (call.isSettled) return;
-    this.#xid = this.#xid === int32Max ? 1 : this.#xid + 1;
-    const frame = this.#encode(call);
+    const xid = this.#xidOf(call);
+    const frame = this.#encode(call, xid);
     if (frame === undefined) return;
     const { frameBytesMax } = this.options;
     if (frame.length - 4 > frameBytesMax) {
       call.fail("data-too-large", `request of ${frame.length - 4} bytes exceeds frameBytesMax (${frameBytesMax})`);
       return;
     }
-    call.xid = this.#xid;
+    call.xid = xid;
     call.sentMs = this.#clock.monotonicMs();
     call.frameBytes = frame.length;
     this.#inFlightBytes += frame.length;
@@ -185,10 +194,16 @@ export class WireSession {
     this.#shortWait.begin();
   }
 
+  /** In a directory, only new writes count, so that the host can tell a repeated one by its xid. */
+  #xidOf(call: PendingCall): number {
+    if (this.#directory !== undefined && (call.isRead || call.xid >= 0)) return Math.max(call.xid, 0);
+    return (this.#xid = this.#xid === int32Max ? 1 : this.#xid + 1);
+  }
+
   /** Encodes a call. If an argument has a wrong type, only this call fails. */
-  #encode(call: PendingCall): Uint8Array | undefined {
+  #encode(call: PendingCall, xid: number): Uint8Array | undefined {
     try {
-      return encodeRequest(this.#xid, call.request);
+      return encodeRequest(xid, call.request);
     } catch (thrown) {
       const reason = messageOf(thrown);
       call.fail("invalid-options", `an argument has the wrong type: ${reason}`, thrown);
@@ -243,6 +258,8 @@ export class WireSession {
     const reason = this.#report.changed(to, this.timeoutMs);
     // Listeners run later, so that their exceptions cannot interrupt the session.
     queueMicrotask(() => this.events.emit("state", { from, to, reason }));
+    // Leases end in those listeners, before the host frees their locks.
+    if (isFinal(to)) this.#leaving ??= Promise.resolve().then(this.#directory?.leave);
   }
 
   #armTimer(): void {
@@ -301,7 +318,8 @@ export class WireSession {
   #connectionLost(cause: Error | undefined): void {
     this.#report.lost(cause);
     this.#drop();
-    this.#step({ kind: "lost" });
+    const isUnusable = this.#directory !== undefined && this.#report.judgeStorage();
+    this.#step(isUnusable ? { kind: "end", state: "refused" } : { kind: "lost" });
   }
 
   #receive(chunk: Uint8Array, channel: ByteChannel): void {
@@ -371,6 +389,8 @@ export class WireSession {
       this.#refuse(err);
       return call.fail("auth-failed", this.#report.refusal);
     }
+    if (err === errorCodes.connectionLoss && this.#directory !== undefined)
+      call.fail("connection-lost", "the host has changed, and the outcome is lost");
     try {
       call.answer(err, body);
     } catch (thrown) {
@@ -398,7 +418,7 @@ export class WireSession {
     for (const callback of taken.callbacks) queueMicrotask(() => callback(event));
   }
 
-  /** Handles the loss of a connection. Reads are repeated. Writes fail, because they may have been applied. */
+  /** Handles the loss of a connection. Reads are repeated. Writes fail, because they may have been applied, except in a directory. */
   #interrupt(): void {
     this.#sasl = undefined;
     const hasEnded = isFinal(this.state);
@@ -409,7 +429,8 @@ export class WireSession {
     const reason = cause === undefined ? "the connection was lost" : `the connection was lost: ${cause.message}`;
     for (const call of this.#sent.takeAll()) {
       if (hasEnded && rejection !== undefined) call.fail(...rejection);
-      else if (call.isRead) retried.push(call);
+      else if (call.isRead || (this.#directory !== undefined && call.request.type !== "closeSession"))
+        retried.push(call);
       else call.fail("connection-lost", reason, cause);
     }
     const unsent = this.#unsent.takeAll();

@@ -282,7 +282,7 @@ export class Connection {
       return;
     }
     if (request.sessionId === 0n) {
-      const password = this.#services.environment.newPassword();
+      const password = this.host.passwordFor?.(request) ?? this.#services.environment.newPassword();
       this.#connect(this.#services.nextSessionId(), { type: "createSession", timeoutMs: this.#timeoutMs, password });
     } else {
       this.#reattach(request);

@@ -1,5 +1,6 @@
 import { isAllowed } from "../core/acl.ts";
 import { type CoordMachine, reapablePaths } from "../core/coord-machine.ts";
+import { sameBytes } from "../core/same-bytes.ts";
 import { anyServer, openedBefore, type Session } from "../core/session-table.ts";
 import { SessionTracker } from "../core/session-tracker.ts";
 import { WatchTable } from "../core/watch-table.ts";
@@ -55,6 +56,8 @@ export class Pipeline implements ConnectionServices, CommitListener {
   readonly replication: Replication;
   readonly watches: WatchTable = new WatchTable();
   readonly stats: TrafficStats = new TrafficStats();
+  /** Called with the password of each session that is created. */
+  onSessionCreated: ((password: Uint8Array) => void) | undefined;
   readonly #connections = new Map<WatcherId, Connection>();
   readonly #bySession = new Map<bigint, Connection>();
   readonly #admission: LogAdmission;
@@ -161,6 +164,12 @@ export class Pipeline implements ConnectionServices, CommitListener {
     this.#expire(this.#tracker?.expire(monotonicMs) ?? []);
   }
 
+  /** Ends the sessions with this password, because their owner has ended. Only the leader can do this. */
+  endSessionsOf(password: Uint8Array): void {
+    const owned = [...this.machine.sessions.all].filter(([, session]) => sameBytes(session.password, password));
+    this.#expire(owned.map(([sessionId]) => sessionId));
+  }
+
   #expire(sessionIds: readonly bigint[]): void {
     for (const sessionId of sessionIds) {
       this.environment.emit("sessionExpired", { sessionId });
@@ -239,6 +248,7 @@ export class Pipeline implements ConnectionServices, CommitListener {
     for (const change of result.changes) this.#fire(change);
     if (txn.body.type === "createSession" || txn.body.type === "attachSession")
       this.#sessionOpened(txn.sessionId, txn.body);
+    if (txn.body.type === "createSession") this.onSessionCreated?.(txn.body.password);
     this.#admission.release(token)?.committed(token, commit);
     this.#admission.resumeBlocked();
     if (txn.body.type === "closeSession") {

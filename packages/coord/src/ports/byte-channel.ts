@@ -20,10 +20,13 @@ export interface ByteChannel {
   destroy(): void;
 }
 
+/** The argument of `dial` by a client that ends with the server's thread. Other callers may pass the channel on to another process. */
+export const sameThread: symbol = Symbol.for("tutti.coord.sameThread");
+
 /** A server that a client can connect to without an address, because it runs in the same process. */
 export interface Dialable {
-  /** Opens a connection to the server without a socket. */
-  dial(): ByteChannel;
+  /** Opens a connection to the server without a socket. `connect` passes a mark, by which a server knows a client of its own thread. */
+  dial(mark?: symbol): ByteChannel;
   /** Says for people why the server accepts no sessions; undefined if it does, or the reason is unknown. */
   explainWait?(): string | undefined;
 }

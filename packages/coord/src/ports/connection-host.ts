@@ -1,3 +1,5 @@
+import type { ConnectRequest } from "../protocol/records.ts";
+
 /**
  * Result of a write to a connection:
  * - `free`: more can be written.
@@ -16,6 +18,8 @@ export interface ConnectionHost {
   readonly subjects: readonly string[];
   /** Address and port, for logs. */
   readonly remoteName: string;
+  /** Returns the password for a new session, which then names the owner of the session. undefined: a random one. */
+  readonly passwordFor?: ((request: ConnectRequest) => Uint8Array | undefined) | undefined;
   /** Writes bytes in order. After `full`, the host calls the connection's `drained`. */
   send(bytes: Uint8Array): SendOutcome;
   /** Closes the connection after all data is sent. No more bytes are delivered. */

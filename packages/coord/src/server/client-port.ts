@@ -1,5 +1,5 @@
 import { createServer, type Server, type Socket } from "node:net";
-import { createServer as createSecureServer, Server as SecureServer } from "node:tls";
+import { createServer as createSecureServer, Server as SecureServer, TLSSocket } from "node:tls";
 import { warnOnce } from "@tutti/stdx";
 import { TokenBucket } from "../core/token-bucket.ts";
 import { fourLetterWordOf } from "../protocol/four-letter-words.ts";
@@ -7,8 +7,14 @@ import type { RefusalReason } from "../ports/server-event.ts";
 import type { Pipeline } from "../pipeline/pipeline.ts";
 import { listen } from "./listen.ts";
 import type { ResolvedOptions } from "./server-options.ts";
-import { checkCertificates, contextOptionsOf, type ServerCertificates, type ServerTls } from "./server-tls.ts";
-import { SocketHost } from "./socket-host.ts";
+import {
+  checkCertificates,
+  contextOptionsOf,
+  provenSubjects,
+  type ServerCertificates,
+  type ServerTls,
+} from "./server-tls.ts";
+import { serveSocket, type SocketPeer } from "./socket-host.ts";
 
 /** Address at which a server listens. */
 export interface ServerAddress {
@@ -89,24 +95,33 @@ function answerOnlyWords(socket: Socket, { pipeline, refused, onRefused }: Refus
   });
 }
 
+function peerOf(socket: Socket, { unsentBytesMax }: ResolvedOptions): SocketPeer {
+  // A dual-stack listener reports IPv4 addresses as mapped IPv6. ACLs use the plain form.
+  const remoteAddress = (socket.remoteAddress ?? "").replace(/^::ffff:/, "");
+  const isSecure = socket instanceof TLSSocket;
+  const subjects = isSecure ? provenSubjects(socket) : [];
+  return {
+    remoteAddress,
+    remoteName: `${remoteAddress}:${socket.remotePort ?? 0}`,
+    isSecure,
+    subjects,
+    unsentBytesMax,
+  };
+}
+
 /** Connects a socket with the pipeline, unless the connection is refused. */
 function accept(socket: Socket, { pipeline, options, admission, refused }: PortContext): void {
-  const host = new SocketHost(socket, options.unsentBytesMax);
-  const reason = admission(host.remoteAddress);
+  const peer = peerOf(socket, options);
+  const reason = admission(peer.remoteAddress);
   if (reason !== undefined) {
     const onRefused = (): void => {
-      pipeline.environment.emit("connectionRefused", { remote: host.remoteName, reason });
+      pipeline.environment.emit("connectionRefused", { remote: peer.remoteName, reason });
     };
     if (refused.size < refusedMax) return answerOnlyWords(socket, { pipeline, refused, onRefused });
     socket.destroy();
     return onRefused();
   }
-  const connection = pipeline.open(host);
-  socket.on("drain", () => connection.drained());
-  socket.on("data", (chunk: Uint8Array) => connection.receive(chunk));
-  // A socket that reports an error also closes. Only that matters to the session.
-  socket.on("error", () => socket.destroy());
-  socket.on("close", () => connection.disconnected());
+  serveSocket(socket, pipeline, peer);
 }
 
 /** Maximum duration of a TLS handshake. */

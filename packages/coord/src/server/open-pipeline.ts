@@ -13,7 +13,6 @@ import {
   type Transport,
   type TransportTls,
 } from "@tutti/consensus";
-import { createHash } from "node:crypto";
 import { CoordError, type CoordErrorCode } from "../coord-error.ts";
 import { CoordMachine } from "../core/coord-machine.ts";
 import { type EnsembleConfig, formatConfig, readConfigNode, type ServerSpec } from "../core/ensemble-config.ts";
@@ -21,6 +20,7 @@ import { Pipeline } from "../pipeline/pipeline.ts";
 import { SoloReplication } from "../pipeline/solo-replication.ts";
 import type { PipelineEnvironment } from "../ports/pipeline-environment.ts";
 import { beginDigestMd5 } from "./digest-md5.ts";
+import { digestOf } from "./digest-of.ts";
 import { deriveConfigNode } from "./config-node.ts";
 import { healthProblemOf } from "./server-context.ts";
 import { ReplicatedMachine } from "./replicated-machine.ts";
@@ -72,13 +72,6 @@ export function coordErrorOf(thrown: unknown): CoordError {
   const code = errorCodes[thrown.code];
   if (code !== undefined) return new CoordError(code, thrown.plainMessage, { cause: thrown });
   return new CoordError("replica-stopped", thrown.message, { cause: thrown });
-}
-
-function digestOf(userAndPassword: Uint8Array, algorithm: string): string {
-  const text = Buffer.from(userAndPassword).toString("utf8");
-  const colon = text.indexOf(":");
-  const user = colon < 0 ? text : text.slice(0, colon);
-  return `${user}:${createHash(algorithm).update(userAndPassword).digest("base64")}`;
 }
 
 /** The parts of a pipeline's environment that the server provides. */

@@ -1,7 +1,6 @@
 import type { Socket } from "node:net";
-import { TLSSocket } from "node:tls";
+import type { Pipeline } from "../pipeline/pipeline.ts";
 import type { ConnectionHost, SendOutcome } from "../ports/connection-host.ts";
-import { provenSubjects } from "./server-tls.ts";
 
 /** With more unsent data than this, no more requests of the client are processed. */
 const unsentBytesFull = 1024 * 1024;
@@ -13,28 +12,44 @@ const corkMsMax = 0.5;
 /** Time for a closed connection to send its remaining data. */
 const lingerMs = 5000;
 
+/** The other end of a socket. */
+export interface SocketPeer extends Omit<ConnectionHost, "send" | "close" | "setPaused"> {
+  /** With more unsent data, the connection is closed. */
+  readonly unsentBytesMax: number;
+}
+
+/** Connects a socket with the pipeline. */
+export function serveSocket(socket: Socket, pipeline: Pipeline, peer: SocketPeer): void {
+  const connection = pipeline.open(new SocketHost(socket, peer));
+  socket.on("drain", () => connection.drained());
+  socket.on("data", (chunk: Uint8Array) => connection.receive(chunk));
+  // A socket that reports an error also closes. Only that matters to the session.
+  socket.on("error", () => socket.destroy());
+  socket.on("close", () => connection.disconnected());
+}
+
 /**
  * Carries one connection over a socket. Collects the writes of one turn of the event loop, and applies backpressure.
  */
-export class SocketHost implements ConnectionHost {
+class SocketHost implements ConnectionHost {
   readonly remoteAddress: string;
   readonly remoteName: string;
   readonly isSecure: boolean;
   readonly subjects: readonly string[];
+  readonly passwordFor: ConnectionHost["passwordFor"];
   readonly #socket: Socket;
   readonly #unsentBytesMax: number;
   #corked = false;
   #corkedMs = 0;
 
-  constructor(socket: Socket, unsentBytesMax: number) {
+  constructor(socket: Socket, peer: SocketPeer) {
     this.#socket = socket;
-    this.isSecure = socket instanceof TLSSocket;
-    this.subjects = socket instanceof TLSSocket ? provenSubjects(socket) : [];
-    this.#unsentBytesMax = unsentBytesMax;
-    const address = socket.remoteAddress ?? "";
-    // A dual-stack listener reports IPv4 addresses as mapped IPv6. ACLs use the plain form.
-    this.remoteAddress = address.startsWith("::ffff:") ? address.slice(7) : address;
-    this.remoteName = `${this.remoteAddress}:${socket.remotePort ?? 0}`;
+    this.remoteAddress = peer.remoteAddress;
+    this.remoteName = peer.remoteName;
+    this.isSecure = peer.isSecure;
+    this.subjects = peer.subjects;
+    this.passwordFor = peer.passwordFor;
+    this.#unsentBytesMax = peer.unsentBytesMax;
   }
 
   send(bytes: Uint8Array): SendOutcome {

@@ -1,4 +1,5 @@
 // Listeners and local sockets. They load none of the code for links.
 export { hasListener, type LifeSocket, openLifeSocket, watchListener } from "./life-socket.ts";
 export { listenOn } from "./listen-on.ts";
+export { loadTls } from "./load-tls.ts";
 export { connectInDirectory, listenInDirectory } from "./local-socket.ts";

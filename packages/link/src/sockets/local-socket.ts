@@ -12,7 +12,7 @@ const pathBytesMax = 103;
 export async function listenInDirectory(server: Server, directory: string, name: string): Promise<void> {
   const isPipe = process.platform === "win32";
   // Between bind and listen, a socket refuses connections like that of a dead process. So it gets its name afterwards.
-  const first = isPipe ? name : `${name}~`;
+  const first = isPipe ? name : `${name}.new`;
   await withAddress(directory, first, async (path) => {
     await new Promise<void>((resolve, reject) => {
       server.on("error", reject);

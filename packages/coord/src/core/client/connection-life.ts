@@ -13,6 +13,14 @@ export interface LifeOptions {
   /** True to start a new session after the old one expired. */
   readonly renew: boolean;
   readonly prng: Prng;
+  /** Set for the session of a shared directory. It has no timeout, and waits for its host without a limit. */
+  readonly directory?: DirectoryLife | undefined;
+}
+
+export interface DirectoryLife extends Pick<ConnectRequest, "protocolVersion"> {
+  /** The id of the member, which becomes the password of its session. */
+  readonly password: Uint8Array;
+  readonly pingMs: number;
 }
 
 export type LifeInput =
@@ -99,7 +107,7 @@ export class ConnectionLife {
 
   constructor(options: LifeOptions) {
     this.#options = options;
-    this.#timeoutMs = options.sessionTimeoutMs;
+    this.#timeoutMs = options.directory === undefined ? options.sessionTimeoutMs : Number.POSITIVE_INFINITY;
     this.#hosts = Array.from({ length: options.hostCount }, (_, index) => index);
     for (let last = this.#hosts.length - 1; last > 0; last -= 1) {
       const other = options.prng.nextBelow(last + 1);
@@ -140,7 +148,8 @@ export class ConnectionLife {
       if (this.#state !== "uncertain") times.push(this.#provenMs + this.#timeoutMs);
       else if (kind !== "connected") times.push(this.#expiryMs);
     }
-    return Math.min(...times);
+    const deadlineMs = Math.min(...times);
+    return Number.isFinite(deadlineMs) ? deadlineMs : undefined;
   }
 
   /**
@@ -206,7 +215,7 @@ export class ConnectionLife {
   }
 
   get #pingMs(): number {
-    return this.#sentMs + Math.min(this.#timeoutMs / 3, pingIntervalMsMax);
+    return this.#sentMs + (this.#options.directory?.pingMs ?? Math.min(this.#timeoutMs / 3, pingIntervalMsMax));
   }
 
   get #expiryMs(): number {
@@ -223,7 +232,8 @@ export class ConnectionLife {
     const host = this.#hosts[this.#attempts % this.#hosts.length] ?? 0;
     this.#attempts += 1;
     const shareMs = this.#timeoutMs / this.#hosts.length;
-    this.#phase = { kind: "dialing", untilMs: monotonicMs + Math.min(Math.max(shareMs, dialMsMin), dialMsMax) };
+    const limitMs = Number.isFinite(shareMs) ? Math.min(Math.max(shareMs, dialMsMin), dialMsMax) : shareMs;
+    this.#phase = { kind: "dialing", untilMs: monotonicMs + limitMs };
     return [{ kind: "dial", host }];
   }
 
@@ -240,7 +250,11 @@ export class ConnectionLife {
       password: isKnown ? this.#password : new Uint8Array(passwordBytes),
       readOnly: this.#options.allowReadOnly,
     };
-    return [{ kind: "greet", request }];
+    const { directory } = this.#options;
+    if (directory === undefined) return [{ kind: "greet", request }];
+    // A host that is behind has another tree. It must reject the session, and not only the connection.
+    const { protocolVersion, password } = directory;
+    return [{ kind: "greet", request: { ...request, protocolVersion, password, lastZxidSeen: 0n } }];
   }
 
   #connectResponse(response: ConnectResponse, monotonicMs: number): LifeEffect[] {
@@ -250,7 +264,7 @@ export class ConnectionLife {
     this.#phase = { kind: "connected", sinceMs: monotonicMs, isReadOnly, probe };
     this.#sessionId = response.sessionId;
     this.#password = response.password ?? new Uint8Array(passwordBytes);
-    this.#timeoutMs = response.timeoutMs;
+    if (this.#options.directory === undefined) this.#timeoutMs = response.timeoutMs;
     this.#hasSeenWritable ||= !isReadOnly;
     this.#receivedMs = monotonicMs;
     // The server received the connect request after it was sent, so that time is proven.

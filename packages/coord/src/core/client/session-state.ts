@@ -5,7 +5,7 @@
  * - `suspended`: the connection is lost. The session is probably alive, and may resume at another server.
  * - `uncertain`: no server has answered for a whole session timeout. The session may have expired, or may still resume.
  * - `expired`: the session has ended, with its ephemeral nodes. Final, unless sessions are renewed.
- * - `refused`: the server rejected the credentials. Final.
+ * - `refused`: the server rejected the credentials, or the shared directory is damaged or was removed. Final.
  * - `closed`: the program closed the session. Final.
  */
 export type SessionState =

@@ -1,0 +1,87 @@
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmdirSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
+import { join } from "node:path";
+import { CoordError } from "../coord-error.ts";
+
+/** Version of all that processes of one directory say to each other. docs/design/0020-shared-directory.md describes it. */
+export const protocolVersion = 1;
+
+/** The claim of the member that hosts the server. Only `id` is certain, because a power cut may leave an empty file. */
+export interface HostClaim {
+  readonly id: string;
+  /** The oldest and the newest version that the host speaks. */
+  readonly protocolMin?: number;
+  readonly protocolMax?: number;
+  readonly pid?: number;
+  readonly hostname?: string;
+}
+
+/** Codes of a rename onto a folder that is not empty. */
+const takenCodes = ["ENOTEMPTY", "EEXIST", ...(process.platform === "win32" ? ["EPERM", "EBUSY"] : [])];
+
+/** Returns the name of the socket on which a host serves. */
+export function hostSocketOf(id: string): string {
+  return `${id}.host`;
+}
+
+/** undefined: no member hosts. */
+export function readClaim(folder: string): HostClaim | undefined {
+  const [id] = attempt(() => readdirSync(join(folder, "host"))) ?? [];
+  if (id === undefined) return undefined;
+  return { ...attempt(() => JSON.parse(readFileSync(join(folder, "host", id), "utf8")) as object), id };
+}
+
+/**
+ * Makes a member the host, unless there is one.
+ *
+ * The claim is the only file of the folder `host`, and has the member's id as its name. A folder cannot be renamed onto one that
+ * has a file, so only one member succeeds. A member that removes the claim of a dead host can never remove a later one, however
+ * long it is paused.
+ */
+export function takeClaim(folder: string, id: string): boolean {
+  const draft = join(folder, `${id}.claim`);
+  const hostname = process.getBuiltinModule("node:os").hostname();
+  const claim = { protocolMin: protocolVersion, protocolMax: protocolVersion, pid: process.pid, hostname };
+  try {
+    mkdirSync(draft);
+    writeFileSync(join(draft, id), JSON.stringify(claim));
+    // Windows does not even replace an empty folder.
+    if (process.platform === "win32") attempt(() => rmdirSync(join(folder, "host")));
+    renameSync(draft, join(folder, "host"));
+    return true;
+  } catch (thrown) {
+    rmSync(draft, { recursive: true, force: true });
+    if (takenCodes.includes((thrown as NodeJS.ErrnoException).code ?? "")) return false;
+    throw thrown;
+  }
+}
+
+/** Removes the claim and the socket of a host that serves no more. If that fails, the member that waits for it tries again. */
+export function removeClaim(folder: string, id: string): void {
+  attempt(() => rmSync(join(folder, hostSocketOf(id)), { force: true }));
+  attempt(() => rmSync(join(folder, "host", id), { force: true }));
+}
+
+/** Throws if a file of this process is missing. Others would then take it for dead. */
+export function checkNotRemoved(folder: string, name: string): void {
+  if (existsSync(join(folder, name))) return;
+  const remedy = "connect again, and remove the directory only while no process uses it";
+  throw new CoordError("storage-foreign", `${folder} was removed or replaced while it was in use: ${remedy}`);
+}
+
+/** Returns undefined if a step fails, because other members change the same files at any time. */
+function attempt<Result>(step: () => Result): Result | undefined {
+  try {
+    return step();
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,148 @@
+import {
+  closeSync,
+  existsSync,
+  fdatasyncSync,
+  ftruncateSync,
+  openSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeSync,
+} from "node:fs";
+import { join } from "node:path";
+import { crc32 } from "node:zlib";
+import { syncDirectory } from "@tutti/stdx/files";
+import { CoordError } from "../coord-error.ts";
+
+const magic = 0x54_43_44_4c;
+const formatVersion = 1;
+/** The magic number, the version, and the length of the file at a sync as a double. */
+const headerBytes = 16;
+/** The length of a record and its CRC-32. */
+const frameBytes = 8;
+
+function headerOf(syncedBytes: number): Buffer {
+  const header = Buffer.alloc(headerBytes);
+  header.writeUInt32BE(magic, 0);
+  header.writeUInt32BE(formatVersion, 4);
+  header.writeDoubleBE(syncedBytes, 8);
+  return header;
+}
+
+function framed(records: readonly Uint8Array[]): Buffer {
+  return Buffer.concat(
+    records.flatMap((record) => {
+      const frame = Buffer.allocUnsafe(frameBytes);
+      frame.writeUInt32BE(record.length, 0);
+      frame.writeUInt32BE(crc32(record), 4);
+      return [frame, record];
+    }),
+  );
+}
+
+/** Writes all bytes, and returns their end. A single write may be short. */
+function writeAll(fd: number, bytes: Uint8Array, offset: number): number {
+  for (let done = 0; done < bytes.length;) done += writeSync(fd, bytes, done, bytes.length - done, offset + done);
+  return offset + bytes.length;
+}
+
+/**
+ * The records of a shared directory in one file. Unlike the log of consensus, it can take records without a sync. They survive their
+ * process, but a power cut may tear any of them. The header says up to where the file was synced, so that damage is noticed.
+ *
+ * All changes are synchronous, so none is in flight when the thread ends. After an exception the object must not be used.
+ */
+export class LogFile {
+  readonly #folder: string;
+  readonly #path: string;
+  #fd: number | undefined;
+  #bytes = 0;
+
+  constructor(folder: string) {
+    this.#folder = folder;
+    this.#path = join(folder, "log");
+  }
+
+  /** Length of the file. 0: it does not exist, and the first write must be `replace`. */
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  /** Returns the records, and makes them durable. Removes a torn tail. */
+  async recover(): Promise<readonly Uint8Array[]> {
+    if (!existsSync(this.#path)) return [];
+    const content = readFileSync(this.#path);
+    const syncedBytes = this.#readHeader(content);
+    const records: Uint8Array[] = [];
+    let end = headerBytes;
+    while (end + frameBytes < content.length) {
+      const record = content.subarray(end + frameBytes, end + frameBytes + content.readUInt32BE(end));
+      if (record.length === 0 || crc32(record) !== content.readUInt32BE(end + 4)) break;
+      records.push(record);
+      end += frameBytes + record.length;
+    }
+    if (end < syncedBytes) throw this.#damage(end);
+    this.#fd = openSync(this.#path, "r+");
+    if (end < content.length) ftruncateSync(this.#fd, end);
+    // The last host may have ended just before a sync.
+    this.#bytes = end;
+    this.append([], true);
+    await syncDirectory(this.#folder);
+    return records;
+  }
+
+  /** With `isDurable`, these records and all earlier ones survive a power cut. */
+  append(records: readonly Uint8Array[], isDurable: boolean): void {
+    const fd = this.#fd as number;
+    const start = this.#bytes;
+    try {
+      this.#bytes = writeAll(fd, framed(records), start);
+      if (isDurable) fdatasyncSync(fd);
+    } catch (thrown) {
+      // After a failed sync, the next host could still read the records from the cache, and would take them for durable.
+      ftruncateSync(fd, start);
+      throw thrown;
+    }
+    if (isDurable) writeAll(fd, headerOf(this.#bytes), 0);
+  }
+
+  /** Replaces all records atomically. They are durable when it resolves. */
+  async replace(records: Iterable<Uint8Array>): Promise<void> {
+    const draft = `${this.#path}.new`;
+    const fd = openSync(draft, "w", 0o600);
+    let end = headerBytes;
+    try {
+      for (const record of records) end = writeAll(fd, framed([record]), end);
+      writeAll(fd, headerOf(end), 0);
+      fdatasyncSync(fd);
+    } catch (thrown) {
+      rmSync(draft, { force: true });
+      throw thrown;
+    } finally {
+      closeSync(fd);
+    }
+    // Windows does not replace an open file.
+    if (this.#fd !== undefined) closeSync(this.#fd);
+    renameSync(draft, this.#path);
+    this.#fd = openSync(this.#path, "r+");
+    this.#bytes = end;
+    await syncDirectory(this.#folder);
+  }
+
+  /** Returns the length up to which the file is durable. */
+  #readHeader(content: Buffer): number {
+    if (content.length < headerBytes || content.readUInt32BE(0) !== magic) throw this.#damage(0);
+    const version = content.readUInt32BE(4);
+    if (version === formatVersion) return content.readDoubleBE(8);
+    throw new CoordError(
+      "storage-foreign",
+      `${this.#path} has format ${version} of a later release: upgrade @tutti/coord`,
+    );
+  }
+
+  #damage(offset: number): CoordError {
+    const remedy =
+      "stop all its processes, then restore the directory from a backup, or remove it to start with an empty tree";
+    return new CoordError("storage-damaged", `${this.#path} is damaged at byte ${offset}: ${remedy}`);
+  }
+}

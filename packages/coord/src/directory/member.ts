@@ -1,0 +1,88 @@
+import { readdirSync, statSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout } from "node:timers";
+import { isMainThread } from "node:worker_threads";
+import { type LifeSocket, openLifeSocket, watchListener } from "@tutti/link/sockets";
+import { socketRealmOf } from "./socket-realm.ts";
+
+/**
+ * A thread that shows by a socket in a folder that it lives. Its id is the password of its sessions, so the stored sessions name
+ * their owners.
+ */
+export interface Member extends LifeSocket {
+  /** 16 bytes in hex: 4 for the realm of its socket, 4 for its process id or 0 in a worker thread, and 8 random ones. */
+  readonly id: string;
+}
+
+const pollMs = 250;
+
+function hex(value: number): string {
+  return value.toString(16).padStart(8, "0");
+}
+
+/** Opens the socket of a new member. Its file is named by `prefix` and the id. */
+export async function openMember(folder: string, prefix: string = ""): Promise<Member> {
+  const random = [...crypto.getRandomValues(new Uint32Array(2))];
+  const id = socketRealmOf(folder) + [isMainThread ? process.pid : 0, ...random].map(hex).join("");
+  const socket = await openLifeSocket(folder, prefix + id);
+  try {
+    // A pipe has no file by which others could find it.
+    if (process.platform === "win32") writeFileSync(join(folder, prefix + id), "");
+  } catch (thrown) {
+    socket.close();
+    throw thrown;
+  }
+  return { ...socket, id };
+}
+
+/** Returns the ids of the members that have a file, dead or alive. */
+export function listMembers(folder: string, prefix: string = ""): readonly string[] {
+  const ids = readdirSync(folder).flatMap((name) => (name.startsWith(prefix) ? [name.slice(prefix.length)] : []));
+  return ids.filter((id) => /^[\da-f]{32}$/.test(id));
+}
+
+/** True if one member can tell whether the other lives. */
+export function isSameRealm(id: string, other: string): boolean {
+  return id.slice(0, 8) === other.slice(0, 8);
+}
+
+/** A watch for the end of a member. It does not keep the process alive. */
+export interface MemberWatch {
+  /** Resolves after the first probe: with true if the member has ended. */
+  readonly hasEnded: Promise<boolean>;
+  stop(): void;
+}
+
+/** Calls `onEnd` when the member with this file has ended. A paused member has not. It must be of this process's realm. */
+export function watchMember(folder: string, name: string, onEnd: () => void): MemberWatch {
+  let isStopped = false;
+  let connection: { destroy(): void } | undefined;
+  const probe = async (): Promise<boolean> => {
+    const found = await watchListener(folder, name);
+    if (typeof found === "object") connection = found.once("close", probeAgain);
+    if (isStopped) connection?.destroy();
+    if (isStopped || typeof found === "object") return false;
+    if (found === false && !hasFullBacklog(join(folder, name))) return (onEnd(), true);
+    setTimeout(probeAgain, pollMs).unref();
+    return false;
+  };
+  const probeAgain = (): void => void (isStopped || probe());
+  const stop = (): void => {
+    isStopped = true;
+    connection?.destroy();
+  };
+  return { hasEnded: probe(), stop };
+}
+
+/** True if a refusal may come from a paused process. Unlike Linux, macOS and the BSDs refuse connections if the backlog is full. */
+function hasFullBacklog(file: string): boolean {
+  if (process.platform === "linux" || process.platform === "win32") return false;
+  const pid = Number.parseInt(file.slice(-24, -16), 16);
+  try {
+    const bootMs = Date.now() - process.getBuiltinModule("node:os").uptime() * 1000;
+    return pid > 0 && statSync(file).mtimeMs > bootMs && process.kill(pid, 0);
+  } catch {
+    // The file or the process does not exist.
+    return false;
+  }
+}

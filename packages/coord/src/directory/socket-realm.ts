@@ -1,0 +1,39 @@
+import { readFileSync, realpathSync, statfsSync, statSync } from "node:fs";
+
+/** Types of Linux's file systems that only one kernel mounts at a time, as in `linux/magic.h`. */
+const localTypes: Readonly<Record<string, number>> = {
+  bcachefs: 0xca45_1a4e,
+  btrfs: 0x9123_683e,
+  ecryptfs: 0xf15f,
+  ext: 0xef53,
+  f2fs: 0xf2f5_2010,
+  overlay: 0x794c_7630,
+  ramfs: 0x8584_58f6,
+  tmpfs: 0x0102_1994,
+  xfs: 0x5846_5342,
+  zfs: 0x2fc1_2fc1,
+};
+
+/**
+ * Returns eight hex digits that identify the processes whose sockets in a folder this process can reach. Only within a realm does
+ * a refused connection prove that a process has ended.
+ *
+ * A local file system has one realm, because a process of another kernel must belong to an earlier boot. On any other file system,
+ * each boot of each machine has one for each mount. Pipes of Windows belong to a machine or a container.
+ */
+export function socketRealmOf(folder: string): string {
+  let hash = 0x811c_9dc5;
+  for (const byte of Buffer.from(`${process.platform} ${describeRealm(folder)}`))
+    hash = Math.imul(hash ^ byte, 0x0100_0193);
+  return (hash >>> 0).toString(16).padStart(8, "0");
+}
+
+function describeRealm(folder: string): string {
+  const hostname = (): string => process.getBuiltinModule("node:os").hostname();
+  if (process.platform === "win32") return hostname();
+  const { type } = statfsSync(folder);
+  if (process.platform !== "linux")
+    return type === statfsSync("/").type ? "local" : `${hostname()} ${realpathSync(folder)}`;
+  if (Object.values(localTypes).includes(type >>> 0)) return "local";
+  return `${readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim()} ${statSync(folder).dev}`;
+}
