@@ -17,7 +17,7 @@ import { deleteRecursive } from "./delete-recursive.ts";
 import { watchChanges } from "./persistent-watch.ts";
 import { createProtected } from "./protected-create.ts";
 import { methodOf, refusalOf } from "./refusal.ts";
-import { sessionLoggers } from "./session-warnings.ts";
+import { sessionInternals } from "./session-warnings.ts";
 import type {
   CallOptions,
   Created,
@@ -68,7 +68,7 @@ export class ClientSession implements Session {
   constructor(wire: WireSession, acl: readonly Acl[] = acls.open) {
     this.#wire = wire;
     this.#acl = acl;
-    sessionLoggers.set(this, wire.options.logger);
+    sessionInternals.set(this, wire);
     this.#chroot = wire.chroot;
     this.#dataBytesMax = wire.options.frameBytesMax - overheadBytes;
   }

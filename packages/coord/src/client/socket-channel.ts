@@ -2,6 +2,7 @@ import { connect as connectTcp, isIP, type Socket } from "node:net";
 import type { ConnectionOptions } from "node:tls";
 import { loadTls } from "@tutti/link/sockets";
 import { messageOf } from "@tutti/stdx";
+import { afterTick } from "./real-timers.ts";
 import { CoordError } from "../coord-error.ts";
 import type { ByteChannel } from "../ports/byte-channel.ts";
 
@@ -69,6 +70,6 @@ export function batchWrites(socket: Socket): ByteChannel["send"] {
     if (isCorked) return;
     isCorked = true;
     socket.cork();
-    process.nextTick(uncork);
+    afterTick(uncork);
   };
 }

@@ -1,5 +1,6 @@
 import { createPrng, type EventNames, guardListeners, messageOf } from "@tutti/stdx";
 import { EventEmitter } from "eventemitter3";
+import { inMicrotask } from "./real-timers.ts";
 import { CoordError, type CoordErrorCode } from "../coord-error.ts";
 import { errorCodes } from "../protocol/error-codes.ts";
 import { ConnectionReport } from "./connection-report.ts";
@@ -114,6 +115,11 @@ export class WireSession {
     return this.#life.lastZxid;
   }
 
+  /** See `ConnectionLife`. */
+  get isOverdue(): boolean {
+    return this.#life.isOverdue;
+  }
+
   /** The error of the last attempt to connect. undefined while the session is connected. */
   get lastCause(): Error | undefined {
     return this.#report.cause;
@@ -213,7 +219,8 @@ export class WireSession {
 
   #step(input: LifeInput): void {
     const effects = this.#life.step(input, this.#clock.monotonicMs());
-    if (input.kind === "connectResponse" && input.response.timeoutMs <= 0) this.#report.endedByServer();
+    const isExpired = effects.some((effect) => effect.kind === "state" && effect.state === "expired");
+    if (input.kind === "connectResponse" && isExpired) this.#report.endedByServer();
     if (input.kind === "tick" && effects.some(({ kind }) => kind === "drop")) this.#report.timedOut();
     if (effects.some(({ kind }) => kind === "resume")) this.#report.accepted();
     this.#perform(effects);
@@ -232,6 +239,9 @@ export class WireSession {
         case "ping":
           this.#pings.push(this.#clock.monotonicMs());
           this.#channel?.send(encodeRequest(xids.ping, { type: "ping" }));
+          break;
+        case "closeAbandoned":
+          this.#channel?.send(encodeRequest(1, { type: "closeSession" }));
           break;
         case "probe":
           this.#probe(effect.host);
@@ -257,7 +267,7 @@ export class WireSession {
     this.#emittedState = to;
     const reason = this.#report.changed(to, this.timeoutMs);
     // Listeners run later, so that their exceptions cannot interrupt the session.
-    queueMicrotask(() => this.events.emit("state", { from, to, reason }));
+    inMicrotask(() => this.events.emit("state", { from, to, reason }));
     // Leases end in those listeners, before the host frees their locks.
     if (isFinal(to)) this.#leaving ??= Promise.resolve().then(this.#directory?.leave);
   }
@@ -339,9 +349,11 @@ export class WireSession {
   }
 
   #handleFrame(payload: Uint8Array): void {
+    if (this.#life.isGreeting) return this.#step({ kind: "connectResponse", response: decodeConnectResponse(payload) });
     if (!this.#life.isConnected) {
-      this.#step({ kind: "connectResponse", response: decodeConnectResponse(payload) });
-      return;
+      // This is the reply that closes an abandoned session.
+      this.#drop();
+      return this.#step({ kind: "lost" });
     }
     const monotonicMs = this.#clock.monotonicMs();
     const { header, body } = decodeReplyHeader(payload);
@@ -415,7 +427,7 @@ export class WireSession {
     if (taken === undefined) return;
     // Callbacks run separately, so that an exception in one does not affect the others.
     const event = { type: taken.event.type, path: withoutChroot(this.chroot, path) ?? path };
-    for (const callback of taken.callbacks) queueMicrotask(() => callback(event));
+    for (const callback of taken.callbacks) inMicrotask(() => callback(event));
   }
 
   /** Handles the loss of a connection. Reads are repeated. Writes fail, because they may have been applied, except in a directory. */

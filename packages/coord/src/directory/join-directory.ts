@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { clearInterval, setInterval } from "node:timers";
 import { warnLate } from "@tutti/stdx";
 import type { ResolvedConnectOptions } from "../client/connect-options.ts";
-import { realClock } from "../client/real-clock.ts";
+import { realClock } from "../client/real-timers.ts";
 import { batchWrites } from "../client/socket-channel.ts";
 import type { WireTarget } from "../client/wire-session.ts";
 import { CoordError } from "../coord-error.ts";

@@ -164,10 +164,14 @@ export class Pipeline implements ConnectionServices, CommitListener {
     this.#expire(this.#tracker?.expire(monotonicMs) ?? []);
   }
 
-  /** Ends the sessions with this password, because their owner has ended. Only the leader can do this. */
-  endSessionsOf(password: Uint8Array): void {
-    const owned = [...this.machine.sessions.all].filter(([, session]) => sameBytes(session.password, password));
-    this.#expire(owned.map(([sessionId]) => sessionId));
+  /** Returns the sessions whose password is the id of an owner. */
+  sessionsOf(owner: Uint8Array): readonly bigint[] {
+    return [...this.machine.sessions.all].flatMap(([id, { password }]) => (sameBytes(password, owner) ? [id] : []));
+  }
+
+  /** Ends the sessions of an owner that has ended. Only the leader can do this. */
+  endSessionsOf(owner: Uint8Array): void {
+    this.#expire(this.sessionsOf(owner));
   }
 
   #expire(sessionIds: readonly bigint[]): void {

@@ -1,5 +1,6 @@
 import { checkOptions, guardListeners, type EventNames } from "@tutti/stdx";
 import { EventEmitter } from "eventemitter3";
+import { inMicrotask } from "../client/real-timers.ts";
 import { warnOfSession } from "../client/session-warnings.ts";
 import type { CallOptions, EventSource, NodeData, Session } from "../client/session.ts";
 import { CoordError } from "../coord-error.ts";
@@ -214,7 +215,7 @@ class WatchedCache implements NodeCache {
 
   /** Emits the event later, so that an exception in a listener cannot end the cache. */
   #emitChange(change: CacheChange): void {
-    queueMicrotask(() => this.events.emit("change", change));
+    inMicrotask(() => this.events.emit("change", change));
   }
 }
 

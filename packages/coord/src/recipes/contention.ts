@@ -4,6 +4,7 @@ import { CoordError } from "../coord-error.ts";
 import { childPath, nameOf } from "../core/zookeeper-path.ts";
 import { type Contender, listContenders } from "./contenders.ts";
 import { createLease, type Lease } from "./lease.ts";
+import { removeLostNodes } from "./lost-leases.ts";
 import { hasCode, type NodeNames, throwIfAborted, withLimits } from "./recipe-options.ts";
 import { childrenOf, createMarkedWithParents, deleteOwnNode, retry, Waiter } from "./steps.ts";
 
@@ -79,6 +80,7 @@ async function leaveLine(session: Session, path: string): Promise<void> {
 
 async function joinLine(contention: Contention, signal: AbortSignal): Promise<{ path: string; czxid: bigint }> {
   const { session, parent, root, names, kind, data } = contention;
+  removeLostNodes(session, parent);
   const mark = markOf(names);
   const options = { mode: "ephemeralSequential" } as const;
   // Do not pass the signal, because an aborted create may leave its node.

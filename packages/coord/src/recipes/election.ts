@@ -4,6 +4,7 @@ import { CoordError } from "../coord-error.ts";
 import { isFinal } from "../core/client/session-state.ts";
 import { contend, type Contention, participantsOf, readParticipants } from "./contention.ts";
 import type { Lease } from "./lease.ts";
+import { keepUntilRelease } from "./lost-leases.ts";
 import { checkSession, hasCode } from "./recipe-options.ts";
 import { pause } from "./steps.ts";
 import { checked } from "../client/call-options.ts";
@@ -193,7 +194,7 @@ async function lead(
   while (!signal.aborted) {
     let lease: Lease;
     try {
-      lease = await campaign({ signal });
+      lease = keepUntilRelease(await campaign({ signal }));
     } catch (thrown) {
       if (signal.aborted) return;
       // A renewed session joins the election again with a new node.

@@ -1,6 +1,7 @@
 import type { CallOptions, Session } from "../client/session.ts";
 import { CoordError } from "../coord-error.ts";
 import { isConnected, isFinal, type SessionState } from "../core/client/session-state.ts";
+import { trackLostLease } from "./lost-leases.ts";
 import { hasCode, waitWithin } from "./recipe-options.ts";
 import { retry, whileSessionLasts } from "./steps.ts";
 import { checked } from "../client/call-options.ts";
@@ -24,6 +25,8 @@ export interface Lease extends AsyncDisposable {
    *
    * This is different with an Apache server that is cut off from its ensemble. It keeps answering until it notices, so
    * the signal may come too late.
+   *
+   * A lost lease stays lost, also if its session continues. In a shared directory, no lease is lost by time.
    */
   readonly signal: AbortSignal;
   /** For `transaction().guard(lease.check)`. The transaction fails unless the node of the lease exists. */
@@ -92,9 +95,12 @@ export function createLease(session: Session, { path, czxid }: LeaseNode, onRele
   const controller = new AbortController();
   const owner = session.id;
   let releasing: Promise<void> | undefined;
+  let forgetLost: (() => void) | undefined;
   const lose = (reason: string): void => {
     stop();
-    if (releasing === undefined) controller.abort(new CoordError("lease-lost", `${path}: ${reason}`, { path }));
+    if (releasing !== undefined) return;
+    if (session.state === "uncertain") forgetLost = trackLostLease(session, { path, signal: controller.signal });
+    controller.abort(new CoordError("lease-lost", `${path}: ${reason}`, { path }));
   };
   const onState = ({ to }: { readonly to: SessionState }): void => {
     if (isFinal(to) || to === "uncertain") lose(`the session is ${to}`);
@@ -102,6 +108,7 @@ export function createLease(session: Session, { path, czxid }: LeaseNode, onRele
   };
   const stop = (): void => {
     session.events.off("state", onState);
+    forgetLost?.();
   };
   let isWatched = false;
   /** Detects that others delete the node: by a watch while connected, and by a read after each reconnect. */

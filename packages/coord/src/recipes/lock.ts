@@ -5,6 +5,7 @@ import type { Contender } from "./contenders.ts";
 import { holdLease, type HoldOptions } from "./hold-lease.ts";
 import { contend, type Contention, participantsOf, tryContend } from "./contention.ts";
 import type { Lease } from "./lease.ts";
+import { keepUntilRelease } from "./lost-leases.ts";
 import type { NodeNames } from "./recipe-options.ts";
 import { checked } from "../client/call-options.ts";
 import { checkSession } from "./recipe-options.ts";
@@ -43,7 +44,7 @@ function lockOf(contention: Contention): Lock {
   const lock: Lock = {
     acquire: (options) => contend(contention, checked("lock.acquire", options)),
     tryAcquire: (options) => tryContend(contention, checked("lock.tryAcquire", options)),
-    hold: (run, options) => holdLease((limits) => lock.acquire(limits), run, options),
+    hold: (run, options) => holdLease((limits) => lock.acquire(limits).then(keepUntilRelease), run, options),
     contenders: async (options) =>
       participantsOf(contention.session, contention.parent, checked("lock.contenders", options)),
   };

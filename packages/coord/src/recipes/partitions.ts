@@ -1,5 +1,6 @@
 import { type EventNames, guardListeners, offAbort, onAbort, type OptionNames } from "@tutti/stdx";
 import { EventEmitter } from "eventemitter3";
+import { inMicrotask } from "../client/real-timers.ts";
 import type { CallOptions, EventSource, Session } from "../client/session.ts";
 import { CoordError } from "../coord-error.ts";
 import { isFinal } from "../core/client/session-state.ts";
@@ -96,10 +97,10 @@ export async function joinPartitions(session: Session, path: string, given: Part
   const holdings = new Map<string, Holding>();
   const onAcquired = (partition: string, lease: Lease): void => {
     owned.set(partition, lease);
-    queueMicrotask(() => events.emit("acquired", partition, lease));
+    inMicrotask(() => events.emit("acquired", partition, lease));
   };
   const onReleased = (partition: string): void => {
-    if (owned.delete(partition)) queueMicrotask(() => events.emit("released", partition));
+    if (owned.delete(partition)) inMicrotask(() => events.emit("released", partition));
   };
   let isClosed = false;
   const distribute = (): void => {

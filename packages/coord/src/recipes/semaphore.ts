@@ -5,6 +5,7 @@ import { CoordError } from "../coord-error.ts";
 import { childPath, nameOf } from "../core/zookeeper-path.ts";
 import { createLease, type Lease } from "./lease.ts";
 import { createExclusiveLock } from "./lock.ts";
+import { keepUntilRelease, removeLostNodes } from "./lost-leases.ts";
 import { checkSession, throwIfAborted, withLimits } from "./recipe-options.ts";
 import { childrenOf, createMarkedWithParents, deleteOwnNode, Waiter } from "./steps.ts";
 import { checked } from "../client/call-options.ts";
@@ -70,6 +71,7 @@ export function createSemaphore(
     data: "",
   });
   const takePermit = async (signal: AbortSignal): Promise<Lease> => {
+    removeLostNodes(session, leases);
     const node = { parent: leases, root: path, mark: newMark(), name: "lease-" };
     const { path: own, stat } = await createMarkedWithParents(session, node, id, { mode: "ephemeralSequential" });
     try {
@@ -95,7 +97,7 @@ export function createSemaphore(
     acquire: (limits) =>
       withLimits(checked("semaphore.acquire", limits), { what: `semaphore ${path}`, session }, async (signal) => {
         // Not `hold`: a permit is valid even if the lock is lost meanwhile, because it counts the permits before it.
-        const turn = await lock.acquire({ signal });
+        const turn = keepUntilRelease(await lock.acquire({ signal }));
         try {
           return await takePermit(signal);
         } finally {

@@ -1,5 +1,6 @@
 import { checkOptions, guardListeners, showValue, warnOnce, type EventNames } from "@tutti/stdx";
 import { EventEmitter } from "eventemitter3";
+import { inMicrotask } from "../client/real-timers.ts";
 import type { DataCodec } from "../client/codecs.ts";
 import { warnOfSession } from "../client/session-warnings.ts";
 import type { CallOptions, EventSource, Session } from "../client/session.ts";
@@ -192,7 +193,7 @@ class SharedSettings<Values extends object> implements Settings<Values> {
     for await (const decoded of this.#shared(name).values({ signal: this.#stop.signal })) {
       if (decoded?.kind === "bad") {
         const { error } = decoded;
-        queueMicrotask(() => {
+        inMicrotask(() => {
           // At the start, the program has had no chance to add a listener.
           if (!this.events.emit("invalid", { name, error }))
             warnOfSession(
@@ -209,7 +210,7 @@ class SharedSettings<Values extends object> implements Settings<Values> {
             `the codec of ${path} has returned undefined; the function given to json must return the value`,
           );
         this.values[name] = decoded === undefined ? this.#schema[name].default : decoded.value;
-        if (!isFirst) queueMicrotask(() => this.events.emit("change", { name }));
+        if (!isFirst) inMicrotask(() => this.events.emit("change", { name }));
       }
       isFirst = false;
       onFirst();

@@ -1,19 +1,26 @@
+import { realClock } from "../client/real-timers.ts";
 import type { Pipeline } from "../pipeline/pipeline.ts";
 import type { ConnectionHost, SendOutcome } from "../ports/connection-host.ts";
 import type { ByteChannel, ByteChannelListener } from "../ports/byte-channel.ts";
+
+interface EmbeddedOptions {
+  readonly isOpen: () => boolean;
+  /** The password of a new session. undefined: a random one. */
+  readonly password: Uint8Array | undefined;
+}
 
 /**
  * Creates a connection within this process, without a socket. It uses the same decoder, session and pipeline as any
  * other client. Each delivery runs in a later turn of the event loop, as with a socket.
  */
-export function createEmbeddedChannel(pipeline: Pipeline, isOpen: () => boolean): ByteChannel {
+export function createEmbeddedChannel(pipeline: Pipeline, { isOpen, password }: EmbeddedOptions): ByteChannel {
   let listener: ByteChannelListener | undefined;
   let isClosed = false;
   const deliveries: (() => void)[] = [];
   const later = (delivery: () => void): void => {
     deliveries.push(delivery);
     if (deliveries.length > 1) return;
-    setImmediate(() => {
+    realClock.soon(() => {
       for (const deliver of deliveries.splice(0)) deliver();
     });
   };
@@ -28,6 +35,7 @@ export function createEmbeddedChannel(pipeline: Pipeline, isOpen: () => boolean)
     isSecure: true,
     subjects: [],
     remoteName: "embedded",
+    passwordFor: () => password,
     send: (bytes): SendOutcome => {
       later(() => {
         if (!isClosed) listener?.bytes(bytes);

@@ -26,6 +26,7 @@ import { healthProblemOf } from "./server-context.ts";
 import { ReplicatedMachine } from "./replicated-machine.ts";
 import { processClock, type ServerClock } from "./server-clock.ts";
 import type { ResolvedOptions } from "./server-options.ts";
+import type { SessionOwners } from "./session-owners.ts";
 
 /** The role of a server in its ensemble. A standalone server has an ensemble of one. */
 export interface Membership {
@@ -39,6 +40,8 @@ export interface Membership {
   /** undefined if the server has no links outside its process. */
   readonly roster?: ServerRoster<ServerSpec>;
   readonly reloadLinkTls?: (tls: Partial<TransportTls>) => void;
+  /** Set for a standalone server. */
+  readonly owners?: SessionOwners;
   /** Says for whom this server waits while it has no leader. */
   readonly waitsFor?: (replica: Replica) => string;
 }

@@ -1,5 +1,6 @@
 import { type Clock, processClock as replicaClock } from "@tutti/consensus";
 import { randomBytes } from "node:crypto";
+import { realClock } from "../client/real-timers.ts";
 
 /** Clock, timers and random numbers of a server. A simulator replaces them. */
 export interface ServerClock extends Clock {
@@ -12,6 +13,7 @@ export interface ServerClock extends Clock {
 /** The clock, timers and random numbers of this process. */
 export const processClock: ServerClock = {
   ...replicaClock,
+  soon: realClock.soon,
   monotonicMs: () => performance.now(),
   drawBytes: (count) => randomBytes(count),
 };

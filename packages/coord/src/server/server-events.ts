@@ -1,5 +1,6 @@
 import { type EventNames, guardListeners, guardLogger } from "@tutti/stdx";
 import { EventEmitter } from "eventemitter3";
+import { inMicrotask } from "../client/real-timers.ts";
 import type { ServerEvents, EmitEvent } from "../ports/server-event.ts";
 import type { Logger } from "../ports/logger.ts";
 import { logEvents } from "./logger.ts";
@@ -36,6 +37,6 @@ export function createServerEvents(logger: Logger | undefined): EventEmitter<Coo
 export function createEmit(events: EventEmitter<CoordServerEvents>): EmitEvent {
   const emit = (type: string, event: unknown): boolean => (events as unknown as EventEmitter).emit(type, event);
   return (type, event) => {
-    if (events.listenerCount(type) > 0) queueMicrotask(() => emit(type, event));
+    if (events.listenerCount(type) > 0) inMicrotask(() => emit(type, event));
   };
 }

@@ -1,4 +1,5 @@
 import type { Socket } from "node:net";
+import { afterTick } from "../client/real-timers.ts";
 import type { Pipeline } from "../pipeline/pipeline.ts";
 import type { ConnectionHost, SendOutcome } from "../ports/connection-host.ts";
 
@@ -57,7 +58,7 @@ class SocketHost implements ConnectionHost {
       this.#corked = true;
       this.#corkedMs = performance.now();
       this.#socket.cork();
-      process.nextTick(() => {
+      afterTick(() => {
         this.#corked = false;
         this.#socket.uncork();
       });

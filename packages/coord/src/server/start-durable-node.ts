@@ -1,5 +1,6 @@
 import { surviveFullDisk } from "@tutti/consensus";
 import { guardLogger, isOutOfSpace } from "@tutti/stdx";
+import { inMicrotask } from "../client/real-timers.ts";
 import { coordErrorOf, type Membership } from "./open-pipeline.ts";
 import { createServerEvents } from "./server-events.ts";
 import type { ResolvedOptions } from "./server-options.ts";
@@ -31,8 +32,7 @@ export async function startDurableNode(options: ResolvedOptions, join: Join): Pr
     // `serving` of a run also resolves when it stops.
     void Promise.race([server.stopped, server.serving]).then((error) => error ?? serving.resolve());
     void server.stopped.then((error) => {
-      if (isOutOfSpace(error) && server.mode !== "looking")
-        queueMicrotask(() => events.emit("mode", { mode: "looking" }));
+      if (isOutOfSpace(error) && server.mode !== "looking") inMicrotask(() => events.emit("mode", { mode: "looking" }));
     });
     return server;
   };
@@ -49,7 +49,7 @@ export async function startDurableNode(options: ResolvedOptions, join: Join): Pr
     serving: Promise.race([serving.promise, stopped.then(() => undefined)]),
     stopped,
     reloadTls: (certificates, port = "clients") => runs.change(port, (server) => server.reloadTls(certificates, port)),
-    dial: () => runs.current.dial(),
+    dial: (mark) => runs.current.dial(mark),
     explainWait: () => runs.problem ?? runs.current.explainWait(),
     readMetrics: () => runs.current.readMetrics(),
     checkHealth: () =>

@@ -1,9 +1,10 @@
 import type { Replica } from "@tutti/consensus";
 import { guardLogger, assert, formatAddress } from "@tutti/stdx";
 import type { EventEmitter } from "eventemitter3";
+import { inMicrotask } from "../client/real-timers.ts";
 import type { EventSource } from "../client/session.ts";
 import { CoordError } from "../coord-error.ts";
-import type { ByteChannel, Dialable } from "../ports/byte-channel.ts";
+import { type ByteChannel, type Dialable, sameThread } from "../ports/byte-channel.ts";
 import type { Pipeline } from "../pipeline/pipeline.ts";
 import { answerWord } from "./answer-word.ts";
 import type { ServerAddress } from "./client-port.ts";
@@ -53,7 +54,7 @@ export interface CoordServer extends AsyncDisposable, Dialable {
   /** Resolves when the server has stopped: with the error that stopped it, or undefined after `close`. A full disk only pauses it. */
   readonly stopped: Promise<CoordError | undefined>;
   /** Opens a connection within this process, without a socket. `connect(server)` uses it. */
-  dial(): ByteChannel;
+  dial(mark?: symbol): ByteChannel;
   /** Says for people why this member of an ensemble serves no clients; undefined while it has a leader. */
   explainWait(): string | undefined;
   /** Returns the content of `/metrics`, for an HTTP server of your own. */
@@ -105,6 +106,8 @@ export async function startNode(
       : await openReplicatedPipeline(options, membership, hooks);
   if (logger !== undefined) replica?.events.on("warning", ({ message }) => logger.warn(message));
   try {
+    await membership?.owners?.open(pipeline);
+    void firstLeader(replica).then(() => membership?.owners?.endDeadSessions());
     const ports = await openPorts(pipeline, options, context);
     opened.ports = ports;
     const reportMode = replica === undefined ? () => undefined : createModeReport(pipeline, replica, events);
@@ -134,7 +137,7 @@ function createModeReport(pipeline: Pipeline, replica: Replica, events: EventEmi
     const mode = modeOf(replica, pipeline);
     if (mode === last) return;
     last = mode;
-    queueMicrotask(() => events.emit("mode", { mode }));
+    inMicrotask(() => events.emit("mode", { mode }));
   };
 }
 
@@ -200,7 +203,10 @@ function createServer({ context, ports, events, logger, stop, membership }: Serv
     },
     serving: Promise.race([firstLeader(replica), stopped.then(() => undefined)]),
     stopped,
-    dial: () => createEmbeddedChannel(pipeline, () => closing === undefined),
+    dial: (mark) => {
+      const password = mark === sameThread ? membership?.owners?.password : undefined;
+      return createEmbeddedChannel(pipeline, { isOpen: () => closing === undefined, password });
+    },
     explainWait: () => (closing === undefined && pipeline.leader === "none" ? waitsFor?.() : undefined),
     readMetrics: () => prometheusText(context()),
     checkHealth() {

@@ -3,6 +3,7 @@ import { CoordError } from "../coord-error.ts";
 import { locateData } from "./locate-data.ts";
 import type { Membership } from "./open-pipeline.ts";
 import { resolveServerOptions, type ServerOptions, warnOfUnknownServerOptions } from "./server-options.ts";
+import { SessionOwners } from "./session-owners.ts";
 import { startDurableNode } from "./start-durable-node.ts";
 import { type CoordServer, startNode } from "./start-node.ts";
 
@@ -36,9 +37,14 @@ export async function startCheckedServer(options: ServerOptions): Promise<CoordS
   }
   if (dataDir === undefined) return serveAlone(await startNode(resolved, undefined), signal);
   const directory = await locateData(dataDir);
+  const owners = new SessionOwners(directory);
   const server = await startDurableNode({ ...resolved, dataDir: directory }, (start) =>
-    start(standaloneMembership(directory)),
-  );
+    start({ ...standaloneMembership(directory), owners }),
+  ).catch((thrown: unknown) => {
+    owners.close();
+    throw thrown;
+  });
+  void server.stopped.then(() => owners.close());
   return serveAlone(server, signal);
 }
 

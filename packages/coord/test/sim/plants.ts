@@ -151,8 +151,8 @@ export const plants: readonly CoordPlant[] = [
   ]),
   planted(33, "a client counts its timeout from the reply, not from the request", [
     "core/client/connection-life.ts",
-    "if (provenMs > this.#provenMs && this.#isProof && !isSessionMissing(err)) this.#provenMs = provenMs;",
-    "if (this.#isProof && !isSessionMissing(err)) this.#provenMs = monotonicMs;",
+    "if (provenMs > this.#provenMs && this.#isProof && !isSessionMissing(err)) this.#prove(provenMs);",
+    "if (this.#isProof && !isSessionMissing(err)) this.#prove(monotonicMs);",
   ]),
   planted(31, "time in which the process was paused counts as silence", [
     tracker,

@@ -40,6 +40,8 @@ export type LifeEffect =
   | { readonly kind: "dial"; readonly host: number }
   | { readonly kind: "greet"; readonly request: ConnectRequest }
   | { readonly kind: "ping" }
+  /** Send the request that closes the session, and ignore its reply. */
+  | { readonly kind: "closeAbandoned" }
   /** Ask a server over a separate connection whether it accepts writes. */
   | { readonly kind: "probe"; readonly host: number }
   /** Close the channel. Do not report it as `lost`. */
@@ -65,6 +67,7 @@ type Phase =
   | { readonly kind: "waiting"; readonly untilMs: number }
   | { readonly kind: "dialing"; readonly untilMs: number }
   | { readonly kind: "greeting"; readonly untilMs: number }
+  | { readonly kind: "closingAbandoned"; readonly untilMs: number }
   | { readonly kind: "connected"; readonly sinceMs: number; readonly isReadOnly: boolean; readonly probe: Probe }
   | { readonly kind: "over" };
 
@@ -74,6 +77,8 @@ function connectedState(isReadOnly: boolean): SessionState {
 
 const passwordBytes = 16;
 const pingIntervalMsMax = 10_000;
+/** A step that is late by more than this share of the timeout shows a stall. */
+const stallShare = 1 / 10;
 const dialMsMin = 100;
 const dialMsMax = 10_000;
 /** Delays between probes grow within these bounds, as in ZooKeeper's Java client. */
@@ -87,7 +92,8 @@ const probeMsMax = 60_000;
  * moment. But it knows when it sent the latest request that was answered (`provenMs`), and the server received that
  * request later. So the session is alive until `provenMs + timeout`, and a lock that depends on it is safe. After that
  * the state is `uncertain`. After a further third of the timeout without a connection, the session counts as expired
- * (as in ZOOKEEPER-4508), so that callers do not wait forever.
+ * (as in ZOOKEEPER-4508), so that callers do not wait forever. A stall of this process does not count for that, because the
+ * servers may have stood still, too.
  */
 export class ConnectionLife {
   readonly #options: LifeOptions;
@@ -104,6 +110,12 @@ export class ConnectionLife {
   #receivedMs = 0;
   #sentMs = 0;
   #provenMs = 0;
+  #steppedMs = 0;
+  /** Time in which this process stood still since `provenMs`. */
+  #stalledMs = 0;
+  #isOverdue = false;
+  /** A session that expired only by this client's clock. Its nodes would block the renewed one until its timeout. */
+  #abandoned: Pick<ConnectRequest, "sessionId" | "password"> | undefined;
 
   constructor(options: LifeOptions) {
     this.#options = options;
@@ -136,6 +148,16 @@ export class ConnectionLife {
     return this.#phase.kind === "connected";
   }
 
+  /** True if the session would have expired in its last `uncertain` state, had the process not stood still. */
+  get isOverdue(): boolean {
+    return this.#isOverdue;
+  }
+
+  /** True if the next frame from the server is the response to a connect request. */
+  get isGreeting(): boolean {
+    return this.#phase.kind === "greeting";
+  }
+
   /** Time at which to call `tick`. undefined: no timer is needed. */
   get deadlineMs(): number | undefined {
     const { kind } = this.#phase;
@@ -162,7 +184,7 @@ export class ConnectionLife {
     { zxid, err }: Pick<ReplyHeader, "zxid" | "err">,
   ): readonly LifeEffect[] {
     this.#receivedMs = monotonicMs;
-    if (provenMs > this.#provenMs && this.#isProof && !isSessionMissing(err)) this.#provenMs = provenMs;
+    if (provenMs > this.#provenMs && this.#isProof && !isSessionMissing(err)) this.#prove(provenMs);
     if (zxid > this.#lastZxid) this.#lastZxid = zxid;
     if (this.#state !== "uncertain" || monotonicMs >= this.#provenMs + this.#timeoutMs) return [];
     return this.#phase.kind === "connected" ? this.#become(connectedState(this.#phase.isReadOnly)) : [];
@@ -179,6 +201,9 @@ export class ConnectionLife {
 
   step(input: LifeInput, monotonicMs: number): readonly LifeEffect[] {
     if (this.#phase.kind === "over") return [];
+    const lateMs = monotonicMs - Math.max(this.deadlineMs ?? monotonicMs, this.#steppedMs);
+    if (lateMs > this.#timeoutMs * stallShare) this.#stalledMs += lateMs;
+    this.#steppedMs = monotonicMs;
     switch (input.kind) {
       case "start":
         return this.#dial(monotonicMs);
@@ -219,12 +244,18 @@ export class ConnectionLife {
   }
 
   get #expiryMs(): number {
-    return this.#provenMs + (this.#timeoutMs * 4) / 3;
+    return this.#provenMs + (this.#timeoutMs * 4) / 3 + this.#stalledMs;
+  }
+
+  #prove(provenMs: number): void {
+    this.#provenMs = provenMs;
+    this.#stalledMs = 0;
   }
 
   #become(state: SessionState): LifeEffect[] {
     if (this.#state === state) return [];
     this.#state = state;
+    if (state === "uncertain") this.#isOverdue = false;
     return [{ kind: "state", state }];
   }
 
@@ -249,6 +280,7 @@ export class ConnectionLife {
       sessionId: isKnown ? this.#sessionId : 0n,
       password: isKnown ? this.#password : new Uint8Array(passwordBytes),
       readOnly: this.#options.allowReadOnly,
+      ...this.#abandoned,
     };
     const { directory } = this.#options;
     if (directory === undefined) return [{ kind: "greet", request }];
@@ -258,6 +290,7 @@ export class ConnectionLife {
   }
 
   #connectResponse(response: ConnectResponse, monotonicMs: number): LifeEffect[] {
+    if (this.#abandoned !== undefined) return this.#closeAbandoned(response, monotonicMs);
     if (response.timeoutMs <= 0) return [{ kind: "drop" }, ...this.#expire(monotonicMs)];
     const isReadOnly = response.readOnly === true;
     const probe = isReadOnly ? { count: 0, dueMs: monotonicMs + probeMsMin } : noProbe;
@@ -268,7 +301,7 @@ export class ConnectionLife {
     this.#hasSeenWritable ||= !isReadOnly;
     this.#receivedMs = monotonicMs;
     // The server received the connect request after it was sent, so that time is proven.
-    if (this.#isProof) this.#provenMs = this.#sentMs;
+    if (this.#isProof) this.#prove(this.#sentMs);
     // Move this host to the end. If its connection fails, all others are tried first.
     this.#hosts.push(...this.#hosts.splice(0, ((this.#attempts - 1) % this.#hosts.length) + 1));
     this.#attempts = 0;
@@ -276,10 +309,20 @@ export class ConnectionLife {
     return [...this.#become(isUncertain ? "uncertain" : connectedState(isReadOnly)), { kind: "resume" }];
   }
 
+  /** The server closes the connection in either case. The new session then begins at the same server. */
+  #closeAbandoned({ timeoutMs }: ConnectResponse, monotonicMs: number): LifeEffect[] {
+    this.#abandoned = undefined;
+    this.#attempts -= 1;
+    if (timeoutMs <= 0) return [{ kind: "drop" }, ...this.#dial(monotonicMs)];
+    this.#phase = { kind: "closingAbandoned", untilMs: monotonicMs + this.#timeoutMs / 3 };
+    return [{ kind: "closeAbandoned" }];
+  }
+
   /** Tries the next host. After each round in which all hosts failed, it first waits, longer each time. */
   #lost(monotonicMs: number): LifeEffect[] {
     const effects: LifeEffect[] = [];
     if (this.#phase.kind === "waiting") return effects;
+    if (this.#phase.kind === "closingAbandoned") return this.#dial(monotonicMs);
     if (this.#phase.kind === "connected") {
       // A server that accepts a connection and closes it soon counts like one that does not answer.
       if (monotonicMs - this.#phase.sinceMs < this.#options.backoffMs) this.#attempts = this.#hosts.length;
@@ -300,6 +343,7 @@ export class ConnectionLife {
     if (this.#hasSession && this.#state !== "uncertain" && monotonicMs >= this.#provenMs + this.#timeoutMs) {
       effects.push(...this.#become("uncertain"));
     }
+    if (this.#hasSession && monotonicMs >= this.#expiryMs - this.#stalledMs) this.#isOverdue = true;
     if (this.#phase.kind === "connected") {
       if (monotonicMs >= this.#receivedMs + this.#readTimeoutMs) {
         effects.push({ kind: "drop" }, ...this.#lost(monotonicMs));
@@ -309,12 +353,14 @@ export class ConnectionLife {
       }
       return [...effects, ...this.#probe(monotonicMs)];
     }
-    if (this.#hasSession && monotonicMs >= this.#expiryMs)
+    if (this.#hasSession && monotonicMs >= this.#expiryMs) {
+      // A read-only server could neither close that session nor say that it has ended.
+      if (!this.#options.allowReadOnly) this.#abandoned = { sessionId: this.#sessionId, password: this.#password };
       return [...effects, { kind: "drop" }, ...this.#expire(monotonicMs)];
-    if (this.#phase.kind === "waiting" && monotonicMs >= this.#phase.untilMs) effects.push(...this.#dial(monotonicMs));
-    else if (this.#phase.kind === "dialing" || this.#phase.kind === "greeting") {
-      if (monotonicMs >= this.#phase.untilMs) effects.push({ kind: "drop" }, ...this.#lost(monotonicMs));
     }
+    if (this.#phase.kind === "waiting" && monotonicMs >= this.#phase.untilMs) effects.push(...this.#dial(monotonicMs));
+    else if ("untilMs" in this.#phase && monotonicMs >= this.#phase.untilMs)
+      effects.push({ kind: "drop" }, ...this.#lost(monotonicMs));
     return effects;
   }
 
