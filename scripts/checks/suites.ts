@@ -508,6 +508,15 @@ export const suites: readonly Suite[] = [
   },
   {
     kind: "stress",
+    name: "directory",
+    about: "kills, pauses and restarts eight processes that share a directory",
+    program: "packages/coord/test/directory/main.ts",
+    sample: "--minutes 0 --hosts 8",
+    nightly: "",
+    short: "--minutes 1 --hosts 20",
+  },
+  {
+    kind: "stress",
     name: "real",
     about: "kills, pauses and disconnects the processes of a replicated state machine",
     program: "packages/consensus/test/real/main.ts",

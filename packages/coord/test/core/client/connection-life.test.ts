@@ -172,6 +172,23 @@ describe("a session", () => {
     expect(world.welcome()).toEqual(["greet 0 zxid 0", "connected", "resume"]);
   });
 
+  test("is tried again after a stall of its process, and expires only after the usual time in which it has run", () => {
+    const world = new World().connect();
+    world.monotonicMs = 60_000;
+    expect(world.step({ kind: "tick" })).toEqual(["uncertain", "drop", "interrupt", "dial 0"]);
+    expect(world.life.isOverdue).toBe(true);
+    expect(world.step({ kind: "opened" })).toEqual(["greet 5 zxid 0"]);
+    expect(world.until(100_000)).toContain("63000 expired");
+  });
+
+  test("of a directory never gives up by time", () => {
+    const world = new World({ directory: { protocolVersion: 1, password, pingMs: 1000 } }).connect();
+    expect(new Set(world.until(100_000).map((one) => one.split(" ")[1]))).toEqual(new Set(["ping"]));
+    expect(world.step({ kind: "lost" })).toEqual(["suspended", "interrupt", "dial 0"]);
+    expect(world.until(1e12)).toEqual([]);
+    expect(world.welcome()).toEqual(["greet 5 zxid 0", "connected", "resume"]);
+  });
+
   test("does not send the id of a read-only session to another server", () => {
     const world = new World({ allowReadOnly: true });
     world.step({ kind: "start" });

@@ -1,0 +1,203 @@
+import { execFile } from "node:child_process";
+import { once } from "node:events";
+import { chownSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import { promisify } from "node:util";
+import { Worker } from "node:worker_threads";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { connect, type Logger } from "../../src/index.ts";
+import { createLock } from "../../src/recipes/index.ts";
+import { startServer } from "../../src/server/index.ts";
+import { join, memberProgram, newDirectory, startMember } from "./world.ts";
+
+/** Returns a logger, and a promise of its first warning with a code. */
+function firstWarning(): { logger: Logger; warned: Promise<string> } {
+  const { promise, resolve } = Promise.withResolvers<string>();
+  const ignore = (): void => undefined;
+  const warn = (message: string): void => void (message.startsWith("[TUTTI_") && resolve(message));
+  return { logger: { debug: ignore, info: ignore, error: ignore, warn }, warned: promise };
+}
+
+test.each(["kill", "exit", "close"])("after the host's %s, its lock is free and others keep theirs", async (ending) => {
+  const directory = newDirectory();
+  const host = await startMember(directory);
+  const token = BigInt((await host.ask("try /a"))!);
+  const session = await join(directory);
+  const own = await createLock(session, "/b").acquire();
+  const waiting = createLock(session, "/a").acquire();
+  const exited = once(host.child, "exit");
+  await (ending === "kill" ? host.kill() : host.ask(ending));
+  await exited;
+  expect((await waiting).fencingToken).toBeGreaterThan(token);
+  expect(own.signal.aborted).toBe(false);
+  expect(await createLock(await join(directory), "/b").tryAcquire()).toBeUndefined();
+});
+
+test("after all are killed, the next process finds the persistent nodes, no lock held, and leaves no file of theirs", async () => {
+  const directory = newDirectory();
+  const members = [await startMember(directory), await startMember(directory)];
+  await members[0]!.ask("try /a");
+  await members[1]!.ask("try /b");
+  await members[1]!.ask("create /kept");
+  for (const { child } of members) child.kill("SIGSTOP");
+  for (const member of members) await member.kill();
+  const session = await join(directory);
+  expect(await createLock(session, "/a").tryAcquire()).toBeDefined();
+  expect(await createLock(session, "/b").tryAcquire()).toBeDefined();
+  expect(await session.exists("/kept")).toBeDefined();
+  await session.close();
+  expect(readdirSync(path.join(directory, "tutti-coord"), { recursive: true }).toSorted()).toEqual(["host", "log"]);
+});
+
+test("others continue while the event loop of the host is blocked", async () => {
+  const directory = newDirectory();
+  const host = await startMember(directory);
+  await host.ask("try /a");
+  await host.ask("block");
+  const session = await join(directory);
+  expect(await createLock(session, "/b").hold(async () => "ran")).toBe("ran");
+  expect(await createLock(session, "/a").tryAcquire()).toBeUndefined();
+});
+
+test("a worker thread that ends counts as a process that ends, also as the host", async () => {
+  const directory = newDirectory();
+  const hold = async (): Promise<Worker> => {
+    const thread = new Worker(memberProgram, { argv: [directory], execArgv: ["--conditions=@tutti/source"] });
+    await once(thread, "message");
+    return thread;
+  };
+  const host = await hold();
+  const lock = createLock(await join(directory), "/thread");
+  expect(await lock.tryAcquire()).toBeUndefined();
+  await host.terminate();
+  await lock.hold(async () => undefined);
+  const other = await hold();
+  expect(await lock.tryAcquire()).toBeUndefined();
+  await other.terminate();
+  await lock.hold(async () => undefined);
+});
+
+describe.skipIf(process.platform === "win32")("with stopped processes", () => {
+  test("a paused holder keeps its lock through changes of the host, until it is killed", async () => {
+    const directory = newDirectory();
+    let session = await join(directory);
+    const holder = await startMember(directory);
+    await holder.ask("try /a");
+    holder.child.kill("SIGSTOP");
+    for (let change = 0; change < 3; change += 1) {
+      await session.close();
+      session = await join(directory);
+      expect(await createLock(session, "/a").tryAcquire()).toBeUndefined();
+    }
+    holder.child.kill("SIGCONT");
+    expect(await holder.ask("create /awake")).toBe("/awake");
+    expect(await holder.ask("lease")).toBe("valid");
+    holder.child.kill("SIGSTOP");
+    const waiting = createLock(session, "/a").acquire();
+    await holder.kill();
+    await waiting;
+  });
+
+  test("others wait for a stopped host with a warning that names it, and their timeouts and signals work", async () => {
+    const directory = newDirectory();
+    const host = await startMember(directory);
+    const { logger, warned } = firstWarning();
+    const session = await join(directory, { logger });
+    const lease = await createLock(session, "/a").acquire();
+    host.child.kill("SIGSTOP");
+    expect(await warned).toMatch(new RegExp(`process ${host.child.pid} on .* does not respond`));
+    const waiting = session.create("/waited");
+    await expect(session.get("/", { timeoutMs: 20 })).rejects.toMatchObject({ code: "timeout" });
+    const aborted = createLock(session, "/b").acquire({ signal: AbortSignal.timeout(20) });
+    await expect(aborted).rejects.toMatchObject({ code: "aborted" });
+    await expect(connect({ directory }, { connectTimeoutMs: 500 })).rejects.toThrow(`process ${host.child.pid} on`);
+    host.child.kill("SIGCONT");
+    await waiting;
+    expect(lease.signal.aborted).toBe(false);
+    expect(await createLock(session, "/b").hold(async () => "ran")).toBe("ran");
+  });
+});
+
+describe.skipIf(process.platform !== "linux")("in namespaces", () => {
+  const unshare = ["unshare", "--map-root-user", "--mount"];
+  const inShell = (script: string, ...flags: string[]): string[] => [
+    ...unshare,
+    ...flags,
+    "sh",
+    "-ec",
+    `${script}; exec "$@"`,
+    "-",
+  ];
+
+  test("containers that mount one volume in different places exclude each other", async () => {
+    const [volume, place] = [newDirectory(), newDirectory()];
+    for (const folder of [volume, place]) mkdirSync(folder);
+    const script = `mount --bind "${volume}" "${place}"`;
+    const contained = await startMember(
+      place,
+      inShell(script, "--net", "--uts", "--pid", "--mount-proc", "--kill-child"),
+    );
+    await contained.ask("try /a");
+    const lock = createLock(await join(volume), "/a");
+    expect(await lock.tryAcquire()).toBeUndefined();
+    await contained.kill();
+    await lock.acquire();
+  });
+
+  test("a member of an earlier boot holds no lock on a local disk", async () => {
+    const directory = newDirectory();
+    const bootId = `${directory}-boot`;
+    writeFileSync(bootId, "an earlier boot\n");
+    const earlier = await startMember(directory, inShell(`mount --bind "${bootId}" /proc/sys/kernel/random/boot_id`));
+    await earlier.ask("try /a");
+    await earlier.ask("exit");
+    expect(await createLock(await join(directory), "/a").tryAcquire()).toBeDefined();
+  });
+
+  test("another user is rejected with the remedy", async () => {
+    const directory = newDirectory();
+    mkdirSync(directory);
+    // Only root can change an owner. Other users mount a folder of root in that place.
+    const isRoot = process.geteuid?.() === 0;
+    mkdirSync(path.join(directory, "tutti-coord"));
+    if (isRoot) chownSync(path.join(directory, "tutti-coord"), 1234, 1234);
+    const wrapper = isRoot ? [] : inShell(`mount --rbind /usr "${directory}/tutti-coord"`);
+    await expect(startMember(directory, wrapper)).rejects.toThrow("run all processes as that user");
+  });
+
+  test("on a full disk, a write waits and the lock is kept until there is space", async () => {
+    const disk = newDirectory();
+    mkdirSync(disk);
+    const member = await startMember(
+      path.join(disk, "data"),
+      inShell(`mount -t tmpfs -o size=1m tmpfs "${disk}"; exec 2>"${disk}-errors"`),
+    );
+    const other = `/proc/${member.child.pid}/root${disk}/other`;
+    await member.ask("try /a");
+    expect(() => writeFileSync(other, Buffer.alloc(2 ** 21))).toThrow("ENOSPC");
+    const name = `/${"n".repeat(10_000)}`;
+    const creating = member.ask(`create ${name}`);
+    await expect.poll(() => readFileSync(`${disk}-errors`, "utf8")).toMatch(/ENOSPC.*calls wait until that is fixed/);
+    rmSync(other);
+    expect(await creating).toBe(name);
+    expect(await member.ask("lease")).toBe("valid");
+  });
+});
+
+test("a program that connects by address loads no code of servers or directories", async () => {
+  const server = await startServer();
+  onTestFinished(() => server.close());
+  const program = `import { registerHooks } from "node:module";
+registerHooks({ load: (url, context, next) => (console.log(url), next(url, context)) });
+await import(${JSON.stringify(new URL("../../src/recipes/index.ts", import.meta.url))});
+const { connect } = await import(${JSON.stringify(new URL("../../src/index.ts", import.meta.url))});
+await (await connect("${server.connectString}")).close();`;
+  const { stdout: loaded } = await promisify(execFile)(process.execPath, [
+    "--conditions=@tutti/source",
+    "--input-type=module",
+    "-e",
+    program,
+  ]);
+  expect(loaded).toContain("/src/client/connect.ts");
+  expect(loaded).not.toMatch(/\/src\/(server|directory|pipeline)\/|packages\/consensus\//);
+});

@@ -1,0 +1,140 @@
+import { chmodSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import { pathToFileURL } from "node:url";
+import { collectWarnings } from "@tutti/testkit";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { runTreeCommand } from "../../src/cli/run-tree-command.ts";
+import { connect, text, type WatchEvent } from "../../src/index.ts";
+import { createLock } from "../../src/recipes/index.ts";
+import { startServer } from "../../src/server/index.ts";
+import { join, newDirectory } from "./world.ts";
+
+const folderOf = (directory: string): string => path.join(directory, "tutti-coord");
+
+test("when the host closes, the others keep their locks and watches, and each write in flight is applied once", async () => {
+  const directory = newDirectory();
+  const host = await join(directory);
+  const [holder, watcher] = [await join(directory), await join(directory)];
+  const first = await createLock(host, "/first").acquire();
+  const lease = await createLock(holder, "/lock").acquire();
+  await holder.create("/count");
+  const event = Promise.withResolvers<WatchEvent>();
+  await watcher.exists("/later", { watch: event.resolve });
+
+  let closing: Promise<void> | undefined;
+  let isClosed = false;
+  const versions: number[] = [];
+  const write = async (): Promise<void> => {
+    while (!isClosed) {
+      versions.push((await holder.set("/count", "")).version);
+      closing ??= host.close().then(() => void (isClosed = true));
+    }
+  };
+  await Promise.all([write(), write(), write()]);
+
+  expect(versions).toEqual(versions.map((_, index) => index + 1));
+  expect((await watcher.get("/count")).stat.version).toBe(versions.length);
+  expect(lease.signal.aborted).toBe(false);
+  expect(await createLock(watcher, "/lock").tryAcquire()).toBeUndefined();
+  expect((await createLock(watcher, "/first").tryAcquire())?.fencingToken).toBeGreaterThan(first.fencingToken);
+  await holder.create("/later");
+  expect(await event.promise).toEqual({ type: "created", path: "/later" });
+});
+
+test("a tree in a long path outlives its processes, and only its user has access", async () => {
+  const directory = path.join(newDirectory(), "long name ".repeat(20).trim());
+  mkdirSync(directory, { recursive: true });
+  chmodSync(directory, 0o777);
+  const first = await join(directory);
+  expect(first.timeoutMs).toBe(Number.POSITIVE_INFINITY);
+  await first.create("/kept", "value");
+  await first.create("/mine", null, { mode: "ephemeral" });
+  await first.close();
+  expect(readdirSync(folderOf(directory), { recursive: true }).toSorted()).toEqual(["host", "log"]);
+  if (process.platform !== "win32") expect(statSync(folderOf(directory)).mode & 0o777).toBe(0o700);
+
+  const second = await connect({ directory: pathToFileURL(directory) });
+  onTestFinished(() => second.close());
+  expect([await second.getAs("/kept", text), await second.exists("/mine")]).toEqual(["value", undefined]);
+
+  let output = "";
+  const print = (line: unknown): void => void (output += String(line));
+  const io = {
+    write: async (chunk: unknown) => print(chunk),
+    print,
+    input: process.stdin,
+    signal: new AbortController().signal,
+  };
+  expect(await runTreeCommand("ls", ["/", "--directory", directory], io)).toBe(0);
+  expect(output).toContain("kept");
+  expect(await runTreeCommand("ls", ["/", "--directory", `${directory}x`], io)).toBe(2);
+});
+
+test("a newcomer is rejected while a member may live on another machine, until the remedy is followed", async () => {
+  const directory = newDirectory();
+  mkdirSync(folderOf(directory), { recursive: true });
+  const stranger = path.join(folderOf(directory), "0123456789abcdef".repeat(2));
+  writeFileSync(stranger, "");
+  await expect(connect({ directory })).rejects.toMatchObject({
+    code: "storage-foreign",
+    message: expect.stringMatching(/another machine.*local disk.*remove .*0123456789abcdef$/),
+  });
+  expect(readdirSync(folderOf(directory))).toEqual([path.basename(stranger)]);
+});
+
+test("a host that no longer speaks this version is rejected, and one that still does is used", async () => {
+  const directory = newDirectory();
+  await join(directory);
+  const claims = path.join(folderOf(directory), "host");
+  const claim = path.join(claims, readdirSync(claims)[0]!);
+  const stored = JSON.parse(readFileSync(claim, "utf8")) as object;
+  writeFileSync(claim, JSON.stringify({ ...stored, protocolMax: 2, more: true }));
+  await join(directory);
+  writeFileSync(claim, JSON.stringify({ ...stored, protocolMin: 2, protocolMax: 2 }));
+  await expect(connect({ directory })).rejects.toThrow(`process ${process.pid} on`);
+  await expect(connect({ directory })).rejects.toThrow("upgrade @tutti/coord");
+});
+
+test("a lease is lost with a warning if the directory is removed while it is in use", async () => {
+  const directory = newDirectory();
+  const session = await join(directory);
+  const lease = await createLock(session, "/lock").acquire();
+  const warnings = await collectWarnings(async () => {
+    rmSync(directory, { recursive: true });
+    await expect(session.create("/after")).rejects.toMatchObject({ code: "storage-foreign" });
+  });
+  expect(lease.signal.aborted).toBe(true);
+  expect(warnings).toEqual([expect.stringContaining("was removed or replaced while it was in use")]);
+});
+
+test("a damaged log, a file and the data of a server are rejected with their cause", async () => {
+  const directory = newDirectory();
+  await (await startServer({ dataDir: directory })).close();
+  await expect(connect({ directory })).rejects.toThrow("has the data of a server");
+  await expect(connect({ directory: import.meta.filename })).rejects.toMatchObject({ code: "storage-failed" });
+  mkdirSync(folderOf(directory));
+  writeFileSync(path.join(folderOf(directory), "log"), "something else than a log");
+  await expect(connect({ directory })).rejects.toMatchObject({ code: "storage-damaged" });
+  expect(readdirSync(folderOf(directory), { recursive: true }).toSorted()).toEqual(["host", "log"]);
+});
+
+test.each([undefined, "", "~/locks", 7])("the directory %j is rejected", async (directory) => {
+  await expect(connect({ directory } as never)).rejects.toMatchObject({ code: "invalid-options" });
+});
+
+test("a lock in a directory works under fake timers, and options without effect cause a warning", async () => {
+  const target = { directory: newDirectory(), renew: true };
+  const warnings = await collectWarnings(async () => {
+    vi.useFakeTimers();
+    const session = await connect(target, { sessionTimeoutMs: 100 });
+    const held = await createLock(session, "/lock").hold(async (lease) => {
+      vi.advanceTimersByTime(3_600_000);
+      await session.sync();
+      return !lease.signal.aborted;
+    });
+    await session.close();
+    vi.useRealTimers();
+    expect(held).toBe(true);
+  });
+  expect(warnings).toEqual([expect.stringContaining("ignores sessionTimeoutMs"), expect.stringContaining("renew")]);
+});

@@ -1,0 +1,50 @@
+import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { createInterface } from "node:readline";
+import { onTestFinished } from "vitest";
+import { connect, type ConnectOptions, type Session } from "../../src/index.ts";
+
+export const memberProgram: string = path.join(import.meta.dirname, "member-process.ts");
+
+/** Returns a directory that does not exist yet. It is removed after the test's sessions and processes. */
+export function newDirectory(): string {
+  const top = mkdtempSync(path.join(tmpdir(), "tutti shared-"));
+  onTestFinished(() => rmSync(top, { recursive: true, force: true, maxRetries: 3 }));
+  return path.join(top, "directory");
+}
+
+export async function join(directory: string, options?: ConnectOptions): Promise<Session> {
+  const session = await connect({ directory }, options);
+  onTestFinished(() => session.close());
+  return session;
+}
+
+export interface MemberProcess {
+  readonly child: ChildProcess;
+  /** Sends a command of member-process.ts, and returns its response. */
+  ask(command: string): Promise<string | undefined>;
+  kill(): Promise<void>;
+}
+
+/** Starts a process with a session. `wrapper` is a command that runs it. */
+export async function startMember(directory: string, wrapper: readonly string[] = []): Promise<MemberProcess> {
+  const [program = "", ...args] = [
+    ...wrapper,
+    process.execPath,
+    "--conditions=@tutti/source",
+    memberProgram,
+    directory,
+  ];
+  const child = spawn(program, args, { stdio: ["pipe", "pipe", "inherit"] });
+  const exited = once(child, "exit");
+  const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
+  const next = async (): Promise<string | undefined> => (await lines.next()).value as string | undefined;
+  const kill = async (): Promise<void> => void (child.kill("SIGKILL"), await exited);
+  onTestFinished(kill);
+  const first = await next();
+  if (first !== "connected") throw new Error(first);
+  return { child, kill, ask: (command) => (child.stdin.write(`${command}\n`), next()) };
+}

@@ -1,0 +1,75 @@
+import { spawnSync } from "node:child_process";
+import { readdirSync } from "node:fs";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { connect } from "../../src/index.ts";
+import { createLock } from "../../src/recipes/index.ts";
+import { startServer } from "../../src/server/index.ts";
+import { newDirectory } from "../directory/world.ts";
+
+const source = (file: string): string => JSON.stringify(new URL(`../../src/${file}`, import.meta.url));
+
+/** Runs a command that takes the lock through `target`, and then ends as `ending` says. */
+function holdAndEnd(dataDir: string, target: string, ending: string): void {
+  const program = `import { connect } from ${source("index.ts")};
+import { createLock } from ${source("recipes/index.ts")};
+import { startServer } from ${source("server/index.ts")};
+const server = await startServer({ dataDir: process.argv[1] });
+await createLock(await connect(${target}), "/lock").acquire();
+console.log("holding");
+${ending}`;
+  const args = ["--conditions=@tutti/source", "--input-type=module", "-e", program, dataDir];
+  expect(spawnSync(process.execPath, args, { encoding: "utf8" }).stdout).toBe("holding\n");
+}
+
+async function isFreeAtNextStart(dataDir: string): Promise<boolean> {
+  const server = await startServer({ dataDir });
+  const session = await connect(server);
+  const lease = await createLock(session, "/lock").tryAcquire();
+  await session.close();
+  await server.close();
+  return lease !== undefined;
+}
+
+test.each(['process.kill(process.pid, "SIGINT")', "await server.close(); process.exit()"])(
+  "a session in process ends at the next start after %s",
+  async (ending) => {
+    const dataDir = newDirectory();
+    holdAndEnd(dataDir, "server", ending);
+    expect(await isFreeAtNextStart(dataDir)).toBe(true);
+    expect(readdirSync(dataDir).filter((name) => name.startsWith("owner-"))).toEqual([]);
+  },
+);
+
+test.each(["server.connectString", "{ dial: () => server.dial() }"])(
+  "a session through %s keeps its timeout, because its client may live elsewhere",
+  async (target) => {
+    const dataDir = newDirectory();
+    holdAndEnd(dataDir, `${target}, { sessionTimeoutMs: 40_000 }`, "process.exit()");
+    expect(await isFreeAtNextStart(dataDir)).toBe(false);
+  },
+);
+
+test("a session in process keeps its timeout while its process lives, because its lease is still trusted", async () => {
+  const dataDir = newDirectory();
+  const server = await startServer({ dataDir });
+  const session = await connect(server, { sessionTimeoutMs: 40_000 });
+  onTestFinished(() => session.close());
+  const lease = await createLock(session, "/lock").acquire();
+  await server.close();
+  expect([await isFreeAtNextStart(dataDir), lease.signal.aborted]).toEqual([false, false]);
+});
+
+test.each([false, true])("a lock in process passes on under fake timers (durable: %s)", async (isDurable) => {
+  const options = isDurable ? { dataDir: newDirectory() } : {};
+  vi.useFakeTimers({ toFake: ["setTimeout", "setInterval", "setImmediate", "queueMicrotask"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const server = await startServer(options);
+  const [holder, next] = [await connect(server), await connect(server)];
+  const lease = await createLock(holder, "/lock").acquire();
+  const waiting = createLock(next, "/lock").hold(async () => "ran");
+  for (let turn = 0; turn < 5; turn += 1) await next.sync();
+  await holder.close();
+  expect([await waiting, lease.signal.aborted]).toEqual(["ran", true]);
+  await next.close();
+  await server.close();
+});
