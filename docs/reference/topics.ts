@@ -44,7 +44,7 @@ const coord: readonly TopicGroup[] = [
   group(
     "Client",
     "",
-    ["Connect", "connect", /^(connect|ConnectOptions|ClientTls|Logger|ByteChannel\w*|Dialable)$/],
+    ["Connect", "connect", /^(connect|ConnectOptions|SharedDirectory|ClientTls|Logger|ByteChannel\w*|Dialable)$/],
     ["Session", "session", /^Session(Events|State)?$/],
     ["Read and write nodes", "nodes"],
     ["Watch for changes", "watches", /Watch/],

@@ -8,18 +8,21 @@ import { createTally } from "@tutti/testkit";
 import { createProject, projectIn } from "../installed/project.ts";
 import { doctestPackages } from "../installed/tarballs.ts";
 import { root, sourceCondition } from "../release/published-packages.mjs";
-import { checkPrograms } from "./check-programs.ts";
+import { checkExclusion } from "./check-exclusion.ts";
+import { checkPrograms, type ProgramCheck } from "./check-programs.ts";
 import { documentPrograms } from "./document-programs.ts";
 
 const { values, positionals } = parseArgs({ options: { sources: { type: "boolean" } }, allowPositionals: true });
 const programs = documentPrograms(root, positionals.length > 0 ? positionals : undefined);
 const tally = createTally();
+const check = (options: ProgramCheck): Promise<void> =>
+  checkPrograms(programs, options).then(() => checkExclusion(programs, options));
 if (values.sources) {
   const project = projectIn(path.join(root, "examples/doctest/.gen"));
   rmSync(project.folder, { recursive: true, force: true });
   const declarations = globSync("packages/*/src/**/*.d.ts", { cwd: root }).map((file) => path.join(root, file));
-  await checkPrograms(programs, { project, tally, conditions: [sourceCondition], declarations });
+  await check({ project, tally, conditions: [sourceCondition], declarations });
 } else {
-  await checkPrograms(programs, { project: createProject(doctestPackages()), tally });
+  await check({ project: createProject(doctestPackages()), tally });
 }
 process.exitCode = tally.finish();

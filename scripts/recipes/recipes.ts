@@ -2,6 +2,7 @@ import { strict as assert } from "node:assert";
 import { cpSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { runAsContainer } from "./container.ts";
+import { coordRecipes } from "./coord-recipes.ts";
 import { shownCommand, shownFile } from "./guide-page.ts";
 import { answerOfNext } from "./next.ts";
 import { installation, type Project } from "../installed/project.ts";
@@ -95,6 +96,8 @@ export const recipes: Readonly<Record<string, Recipe>> = {
     project.write("tsx/main.ts", program.replace("./triple.mjs", "./triple"));
     assert.equal(project.run(["npx", "tsx", "main.ts"], { cwd: "tsx" }), "18\n");
   },
+
+  ...coordRecipes,
 
   eslint(project) {
     project.write("lint/eslint.config.mjs", shownFile("eslint.config.mjs"));

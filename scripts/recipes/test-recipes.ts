@@ -8,6 +8,10 @@ import { tarballs } from "../installed/tarballs.ts";
 import { recipes, writeProgram } from "./recipes.ts";
 
 const tools = [
+  "@nestjs/common@11.2.14",
+  "@nestjs/core@11.2.14",
+  "@nestjs/testing@11.2.14",
+  "@types/jest@30.0.0",
   "@types/node@24.19.2",
   "bun@1.5.0",
   "deno@2.9.6",
@@ -15,6 +19,7 @@ const tools = [
   "eslint@10.17.0",
   "jest@30.5.2",
   "next@16.5.2",
+  "pm2@7.0.4",
   "react@19.3.1",
   "react-dom@19.3.1",
   "ts-jest@29.4.15",

@@ -135,6 +135,23 @@ const evidence: Readonly<Record<string, readonly [Evidence, ...Evidence[]]>> = {
   ],
   "If the server of the session has failed": [coord("core/session-tracker", "a session of a server without reports")],
 
+  "A session and its leases end only with": [
+    coord("core/client/connection-life", "of a directory never gives up by time"),
+    coord("directory/processes.long", "a worker thread that ends counts as a process that ends"),
+  ],
+  "So a lock never has two holders": [
+    coord("directory/processes.long", "a paused holder keeps its lock through changes of the host"),
+    ["coord/test/directory/judge-journal.ts", "no two processes hold the lock", "directory"],
+  ],
+  "A change of the host takes no lock": [coord("directory/shared-directory", "each write in flight is applied once")],
+  "An acknowledged change of a persistent node": [
+    coord("directory/directory-log", "a power cut loses no persistent node"),
+  ],
+  "A newcomer is rejected if": [
+    coord("directory/shared-directory", "a member may live on another machine"),
+    coord("directory/processes.long", "another user is rejected"),
+  ],
+
   // Topics
   "The records of a partition keep the order": [contract("record", "stored once, in the order of the calls")],
   "A retry of the client": [topics("remote/connect", "stored once although requests and responses are lost")],

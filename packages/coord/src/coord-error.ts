@@ -13,8 +13,8 @@ import { type ErrorCodeName, errorNameOf } from "./protocol/error-codes.ts";
  *   a port that the user may open.
  * - `storage-failed`: Reading or writing the data directory failed. The server has stopped. Remedy: Free space or
  *   repair the disk, and start the server again.
- * - `storage-foreign`: The data directory belongs to another server. Remedy: Use the id and the ensemble with which it
- *   was created, or an empty directory.
+ * - `storage-foreign`: The data directory belongs to another server, or a shared directory to another user, machine or
+ *   release. Remedy: Use the id and the ensemble with which it was created, or an empty directory.
  * - `storage-in-use`: Another server uses the data directory. Nothing was read or written. Remedy: Stop the process
  *   that the message names, or use another directory.
  * - `storage-damaged`: Stored data is unreadable, and no other server has a copy. Remedy: Restore the directory from a

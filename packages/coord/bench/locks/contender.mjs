@@ -1,7 +1,6 @@
 // Takes a lock on each request of its parent: node contender.mjs tutti|proper-lockfile DIRECTORY
 import { openSync, readSync, writeSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 
 const [library, directory] = process.argv.slice(2);
 const file = join(directory, "count");
@@ -22,15 +21,14 @@ async function openLockfile() {
   return () => lock(file, { realpath: false, retries, stale: 2000 });
 }
 
-/** Adds to the count in the file, which also has the last holder and the number of handovers. */
+/** Two holders at once would lose a count. */
 function count() {
-  const state = new Int32Array(3);
-  readSync(fd, state, { position: 0 });
-  writeSync(fd, Int32Array.of(state[0] + 1, process.pid, state[2] + Number(state[1] !== process.pid)), { position: 0 });
+  const bytes = Buffer.alloc(16);
+  writeSync(fd, String(Number(bytes.toString("utf8", 0, readSync(fd, bytes, { position: 0 }))) + 1), 0);
 }
 
 process.on("disconnect", () => process.exit());
-process.on("message", async ({ turns, pauseMs, keeps }) => {
+process.on("message", async ({ turns, keeps }) => {
   let waitMsMax = 0;
   for (let turn = 0; turn < turns; turn += 1) {
     const startMs = performance.now();
@@ -38,7 +36,6 @@ process.on("message", async ({ turns, pauseMs, keeps }) => {
     waitMsMax = Math.max(waitMsMax, performance.now() - startMs);
     count();
     if (!keeps) await release();
-    if (pauseMs > 0) await sleep(pauseMs);
   }
   process.send(waitMsMax);
 });
