@@ -1,6 +1,6 @@
 import { rm } from "node:fs/promises";
 import path from "node:path";
-import { createContext, struct, t, type DataFrame } from "@tutti/dataset";
+import { createContext, struct, t, type DataFrame, type Shape } from "@tutti/dataset";
 import { stream } from "@tutti/dataset/streaming";
 import { unpackStored } from "@tutti/testkit";
 import { afterAll, expect, test } from "vitest";
@@ -18,7 +18,7 @@ const sql = async (text: string): Promise<string[]> =>
   (await tutti.sparkSql(text).collect()).map((row) => Object.values(row).map(String).join(" ")).sort();
 
 /** Continues the stream of a checkpoint, and returns all ids of its output. */
-async function continued(frame: Pick<DataFrame, "writeTo">, checkpoint: string): Promise<number[]> {
+async function continued<S extends Shape>(frame: DataFrame<S>, checkpoint: string): Promise<number[]> {
   const output = { directory: at(`${checkpoint}-out`), format: "json" } as const;
   await (
     await frame.writeTo(output, { trigger: "available-now", checkpoint: at(checkpoint) })
@@ -31,9 +31,7 @@ test("the catalogs of release 0.1.4 keep their tables, views and functions, and 
   expect(await sql("SELECT * FROM prod.shop.sales")).toEqual(["1 Köln", "2 a/b"]);
   expect(await sql("SELECT * FROM prod.shop.report")).toEqual(["4"]);
   await sql("INSERT INTO prod.shop.sales VALUES (3, 'Köln')");
-  expect(await continued((await stream(tutti).table("prod.shop.sales")).select("id"), "table-checkpoint")).toEqual([
-    1, 2, 3,
-  ]);
+  expect(await continued(stream(tutti).table("prod.shop.sales").select("id"), "table-checkpoint")).toEqual([1, 2, 3]);
 });
 
 test("a Delta table that release 0.1.4 has restored is read in both versions", async () => {

@@ -20,6 +20,6 @@ export function inMicrotask(run: () => void): void {
 
 /** Like `process.nextTick`. A fake one has the property `clock`. */
 export function afterTick(run: () => void): void {
-  if ("clock" in process.nextTick) inMicrotask(run);
+  if ("clock" in Reflect.get(process, "nextTick")) inMicrotask(run);
   else process.nextTick(run);
 }

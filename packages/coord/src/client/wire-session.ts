@@ -47,7 +47,7 @@ export interface WireTarget {
   /** Set for a shared directory. Its hosts recognize a write that is sent again, so a new host fails no call. */
   readonly directory?: DirectoryLife & {
     /** Gives up the membership after the session has ended. */
-    leave(): Promise<void>;
+    readonly leave: () => Promise<void>;
   };
 }
 

@@ -46,7 +46,10 @@ test("after all are killed, the next process finds the persistent nodes, no lock
   expect(await createLock(session, "/b").tryAcquire()).toBeDefined();
   expect(await session.exists("/kept")).toBeDefined();
   await session.close();
-  expect(readdirSync(path.join(directory, "tutti-coord"), { recursive: true }).toSorted()).toEqual(["host", "log"]);
+  expect(readdirSync(path.join(directory, "tutti-coord"), { recursive: true, encoding: "utf8" }).toSorted()).toEqual([
+    "host",
+    "log",
+  ]);
 });
 
 test("others continue while the event loop of the host is blocked", async () => {

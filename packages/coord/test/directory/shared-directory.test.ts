@@ -50,7 +50,7 @@ test("a tree in a long path outlives its processes, and only its user has access
   await first.create("/kept", "value");
   await first.create("/mine", null, { mode: "ephemeral" });
   await first.close();
-  expect(readdirSync(folderOf(directory), { recursive: true }).toSorted()).toEqual(["host", "log"]);
+  expect(readdirSync(folderOf(directory), { recursive: true, encoding: "utf8" }).toSorted()).toEqual(["host", "log"]);
   if (process.platform !== "win32") expect(statSync(folderOf(directory)).mode & 0o777).toBe(0o700);
 
   const second = await connect({ directory: pathToFileURL(directory) });
@@ -77,7 +77,7 @@ test("a newcomer is rejected while a member may live on another machine, until t
   writeFileSync(stranger, "");
   await expect(connect({ directory })).rejects.toMatchObject({
     code: "storage-foreign",
-    message: expect.stringMatching(/another machine.*local disk.*remove .*0123456789abcdef$/),
+    message: expect.stringMatching(/another machine.*local disk.*remove .*0123456789abcdef$/) as string,
   });
   expect(readdirSync(folderOf(directory))).toEqual([path.basename(stranger)]);
 });
@@ -115,7 +115,7 @@ test("a damaged log, a file and the data of a server are rejected with their cau
   mkdirSync(folderOf(directory));
   writeFileSync(path.join(folderOf(directory), "log"), "something else than a log");
   await expect(connect({ directory })).rejects.toMatchObject({ code: "storage-damaged" });
-  expect(readdirSync(folderOf(directory), { recursive: true }).toSorted()).toEqual(["host", "log"]);
+  expect(readdirSync(folderOf(directory), { recursive: true, encoding: "utf8" }).toSorted()).toEqual(["host", "log"]);
 });
 
 test.each([undefined, "", "~/locks", 7])("the directory %j is rejected", async (directory) => {

@@ -31,13 +31,7 @@ export interface MemberProcess {
 
 /** Starts a process with a session. `wrapper` is a command that runs it. */
 export async function startMember(directory: string, wrapper: readonly string[] = []): Promise<MemberProcess> {
-  const [program = "", ...args] = [
-    ...wrapper,
-    process.execPath,
-    "--conditions=@tutti/source",
-    memberProgram,
-    directory,
-  ];
+  const [program, ...args] = [...wrapper, process.execPath, "--conditions=@tutti/source", memberProgram, directory];
   const child = spawn(program, args, { stdio: ["pipe", "pipe", "inherit"] });
   const exited = once(child, "exit");
   const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();

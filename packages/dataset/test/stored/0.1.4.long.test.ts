@@ -68,11 +68,15 @@ test("models of release 0.1.4 predict the same", async () => {
     { a: 3, b: 1, v: [1, Number.NaN], words: ["w1", "größe2", "new"] },
     { a: 17, b: 5, v: [Number.NaN, 2], words: ["w0", "w0"] },
   ];
-  const models = JSON.parse(await readFile(at("models.json"), "utf8"));
+  const models = JSON.parse(await readFile(at("models.json"), "utf8")) as Record<
+    string,
+    { model: unknown; answers: unknown }
+  >;
   const rounded = (value: unknown): string =>
     JSON.stringify(value, (_, one: unknown) => (typeof one === "number" ? one.toPrecision(9) : one));
   for (const [name, estimator] of Object.entries(estimators)) {
-    const model = estimator.load(models[name].model);
-    expect(rounded(rows.map((row) => model.predict(row as never))), name).toBe(rounded(models[name].answers));
+    const { model: saved, answers } = models[name]!;
+    const model = estimator.load(saved) as unknown as { predict(row: object): unknown };
+    expect(rounded(rows.map((row) => model.predict(row))), name).toBe(rounded(answers));
   }
 });
