@@ -78,7 +78,7 @@ const hiddenState: readonly { pattern: RegExp; within: RegExp; except: readonly 
   {
     pattern: /\b(server|http)\.listen\(/gi,
     within: /^packages\/(?!testkit)/,
-    except: ["listen-on.ts", "local-socket.ts", "worker-directory.ts"],
+    except: ["listen-on.ts", "local-socket.ts"],
     instead: "call listenOn, because workers of node:cluster would share the port",
   },
   {
