@@ -85,7 +85,7 @@ const runtime: readonly TopicGroup[] = [
     "",
     ["Create an executor", "create", /^create|ExecutorOptions|StateOptions|Logger|^nativeMemory/],
     ["Executor", "executor", /^(Executor|Submitter)$/],
-    ["Options of calls", "calls", /^(Call|Map|Run)Options|MapProgress|Awaitable|^reportProgress|ProgressSource/],
+    ["Options of calls", "calls", /^(Call|Close|Map|Run)Options|MapProgress|Awaitable|^reportProgress|ProgressSource/],
     ["Share and move values", "values", /broadcast|closures|^mov|Bindings|ModuleReference|perThread/i],
     ["Observe jobs", "events", /Progress|trace|Event|Failure|Outline|Measures|Report/i],
     ["Define stages and tasks", "jobs"],
