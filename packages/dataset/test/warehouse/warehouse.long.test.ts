@@ -118,7 +118,9 @@ test("a query on one of 10,000 partitions lists only that partition", async () =
   const listed = new Set<string | null>();
   store.fail = ({ query }) => void listed.add(query.get("prefix"));
   expect(await run("select n from t where p = '77'")).toEqual(["1"]);
-  expect([...listed].filter((prefix) => !/_catalog|tutti/.test(prefix ?? ""))).toEqual(["warehouse/data/p=77/"]);
+  expect([...listed].filter((prefix) => prefix !== null && !/_catalog|tutti/.test(prefix))).toEqual([
+    "warehouse/data/p=77/",
+  ]);
 });
 
 test("a dynamic overwrite keeps the other partitions, and rejects another layout", async () => {
