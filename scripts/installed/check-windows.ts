@@ -6,7 +6,7 @@
 // - Renaming a directory with an open file, which only Wine allows.
 import { strict as assert } from "node:assert";
 import { spawnSync } from "node:child_process";
-import { chmodSync } from "node:fs";
+import { chmodSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { createTally } from "@tutti/testkit";
 import { commandsToInstall } from "../checks/install-tools.ts";
@@ -14,6 +14,7 @@ import { checkPrograms } from "../docs/check-programs.ts";
 import { run } from "../release/run.mjs";
 import { checkJobs, mainPrograms } from "./check-jobs.ts";
 import { createProject } from "./project.ts";
+import { runProgram } from "./run-program.ts";
 import { tarballs } from "./tarballs.ts";
 
 const wine = "/usr/lib/wine/wine64";
@@ -52,6 +53,10 @@ try {
   run([wine, "winecfg", "-v", "win10"], { stdio: "inherit" });
   assert.equal(run([node, "--print", "process.platform"]).trim(), "win32");
   await checkPrograms(mainPrograms(), { project, tally, node });
+  project.write("share-directory.mjs", readFileSync(path.join(import.meta.dirname, "share-directory.mjs"), "utf8"));
+  await tally.check("processes share a directory", () =>
+    runProgram(["share-directory.mjs"], { cwd: project.folder, node }),
+  );
   await checkJobs(project, { tally, node });
 } finally {
   // Ends the processes of this WINEPREFIX, before its folder is removed.
