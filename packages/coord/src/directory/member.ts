@@ -2,8 +2,7 @@ import { readdirSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers";
 import { isMainThread } from "node:worker_threads";
-import { type LifeSocket, openLifeSocket, watchListener } from "@tutti/link/sockets";
-import { socketRealmOf } from "./socket-realm.ts";
+import { type LifeSocket, openLifeSocket, socketRealmOf, watchListener } from "@tutti/link/sockets";
 
 /**
  * A thread that shows by a socket in a folder that it lives. Its id is the password of its sessions, so the stored sessions name

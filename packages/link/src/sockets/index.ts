@@ -3,3 +3,4 @@ export { hasListener, type LifeSocket, openLifeSocket, watchListener } from "./l
 export { listenOn } from "./listen-on.ts";
 export { loadTls } from "./load-tls.ts";
 export { connectInDirectory, listenInDirectory } from "./local-socket.ts";
+export { socketRealmOf } from "./socket-realm.ts";
