@@ -51,7 +51,10 @@ export interface ConnectOptions {
   readonly backoffMsMax?: number;
   /** Seed for the order of the hosts and the length of the pauses. Default: random. */
   readonly seed?: number;
-  /** True if the open session should not keep the process alive. Default false. */
+  /**
+   * True if the open session should not keep the process alive. Default false. In a shared directory, a call in flight still does,
+   * but the wait for a lock or a watch does not.
+   */
   readonly unref?: boolean;
 }
 

@@ -19,8 +19,9 @@ export function parseConnectString(text: string): ConnectTarget {
   if (chroot !== "") validatePath(chroot, "connect");
   const hosts = list.split(",").map((part) => {
     const parsed = parseAddress(part.trim(), portDefault);
-    if (parsed === undefined || parsed.port === 0) {
-      const hint = list === "" ? "; for a shared directory, use { directory }" : "";
+    const isPath = /^\.{0,2}$/.test(list);
+    if (parsed === undefined || parsed.port === 0 || isPath) {
+      const hint = isPath ? "; for a shared directory, use { directory }" : "";
       throw new CoordError(
         "invalid-options",
         `each server in the connect string "${text}" must be host:port, got "${part}"${hint}`,

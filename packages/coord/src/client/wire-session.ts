@@ -48,6 +48,8 @@ export interface WireTarget {
   readonly directory?: DirectoryLife & {
     /** Gives up the membership after the session has ended. */
     readonly leave: () => Promise<void>;
+    /** Keeps the process alive during a call of a session with `unref`. */
+    readonly onCall?: (call: Promise<unknown>) => void;
   };
 }
 
@@ -130,7 +132,7 @@ export class WireSession {
   }
 
   call(request: Request, options: WireCallOptions = {}): Promise<Reply> {
-    return new Promise<Reply>((resolve, reject) => {
+    const reply = new Promise<Reply>((resolve, reject) => {
       const call = new PendingCall(request, { resolve, reject }, { ...options, clock: this.#clock });
       if (call.isSettled) return;
       const rejection = this.#rejection();
@@ -138,6 +140,8 @@ export class WireSession {
       this.#unsent.push(call);
       if (this.#isReady) this.#sendWaiting();
     });
+    this.#directory?.onCall?.(reply);
+    return reply;
   }
 
   addAuth(auth: AuthRequest): void {

@@ -23,7 +23,16 @@ export async function joinDirectory(directory: string, { unref, logger }: Resolv
   const { folder, member } = await enter(directory).catch((thrown: unknown) => {
     throw storageErrorOf(directory, thrown);
   });
-  if (!unref) member.ref();
+  member.keepProcess(!unref);
+  let callCount = 0;
+  const count = (change: number): void => member.keepProcess((callCount += change) > 0);
+  const onCall = (call: Promise<unknown>): void => (
+    count(1),
+    void call.then(
+      () => count(-1),
+      () => count(-1),
+    )
+  );
   const finder = new HostFinder(folder, member.id);
   const leave = async (): Promise<void> => {
     // The claim of a member without a socket is free for others, so the thread must end first.
@@ -36,7 +45,13 @@ export async function joinDirectory(directory: string, { unref, logger }: Resolv
     clock: realClock,
     nameOf: () => finder.hostName,
     dial: () => createHostChannel({ folder, finder, unref, logger }),
-    directory: { protocolVersion, password: Buffer.from(member.id, "hex"), pingMs: silence.periodMs, leave },
+    directory: {
+      protocolVersion,
+      password: Buffer.from(member.id, "hex"),
+      pingMs: silence.periodMs,
+      leave,
+      ...(unref && { onCall }),
+    },
   };
 }
 

@@ -187,6 +187,15 @@ describe.skipIf(process.platform !== "linux")("in namespaces", () => {
   });
 });
 
+test("a session with unref runs its calls, and then lets its process end", async () => {
+  const program = `import { connect } from ${JSON.stringify(new URL("../../src/index.ts", import.meta.url))};
+import { createLock } from ${JSON.stringify(new URL("../../src/recipes/index.ts", import.meta.url))};
+const session = await connect({ directory: process.argv[1] }, { unref: true });
+await createLock(session, "/a").hold(async () => console.log("ran"));`;
+  const args = ["--conditions=@tutti/source", "--input-type=module", "-e", program, newDirectory()];
+  expect((await promisify(execFile)(process.execPath, args)).stdout).toBe("ran\n");
+});
+
 test("a program that connects by address loads no code of servers or directories", async () => {
   const server = await startServer();
   onTestFinished(() => server.close());

@@ -122,6 +122,13 @@ test.each([undefined, "", "~/locks", 7])("the directory %j is rejected", async (
   await expect(connect({ directory } as never)).rejects.toMatchObject({ code: "invalid-options" });
 });
 
+test.each(["./locks", "../locks", "/var/locks"])(
+  "the path %s in place of an address names the remedy",
+  async (text) => {
+    await expect(connect(text)).rejects.toThrow("use { directory }");
+  },
+);
+
 test("a lock in a directory works under fake timers, and options without effect cause a warning", async () => {
   const target = { directory: newDirectory(), renew: true };
   const warnings = await collectWarnings(async () => {

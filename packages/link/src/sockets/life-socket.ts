@@ -8,8 +8,8 @@ import { connectInDirectory, listenInDirectory } from "./local-socket.ts";
  * thread ends. It stays open while the process is paused.
  */
 export interface LifeSocket {
-  /** Lets the socket keep the process alive. */
-  ref(): void;
+  /** Sets whether the socket keeps the process alive. At first it does not. */
+  keepProcess(isKept: boolean): void;
   /** Closes the socket and removes its file. */
   close(): void;
 }
@@ -25,7 +25,7 @@ export async function openLifeSocket(directory: string, name: string): Promise<L
   await listenInDirectory(server, directory, name);
   server.unref();
   return {
-    ref: () => void server.ref(),
+    keepProcess: (isKept) => void (isKept ? server.ref() : server.unref()),
     close: () => {
       server.close();
       for (const socket of watchers) socket.destroy();
