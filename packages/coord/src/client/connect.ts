@@ -1,6 +1,7 @@
 import { checkOptions, formatAddress, type OptionRules, processClock } from "@tutti/stdx";
+import { isFinal } from "../core/client/session-state.ts";
 import { CoordError } from "../coord-error.ts";
-import { type ByteChannel, type Dialable, sameThread } from "../ports/byte-channel.ts";
+import type { ByteChannel, Dialable, InProcessClient } from "../ports/byte-channel.ts";
 import { ClientSession } from "./client-session.ts";
 import { validatePath } from "./client-path.ts";
 import { type ConnectOptions, type ResolvedConnectOptions, resolveConnectOptions } from "./connect-options.ts";
@@ -26,6 +27,7 @@ const optionRules: OptionRules<ConnectOptions> = {
 async function targetOf(
   target: string | Dialable | SharedDirectory,
   options: ResolvedConnectOptions,
+  wire: () => WireSession,
 ): Promise<WireTarget> {
   const clock = processClock;
   if (isSharedDirectory(target)) {
@@ -38,7 +40,12 @@ async function targetOf(
       throw new CoordError("invalid-options", `connect: ${rule}`);
     }
     const nameOf = (): string => "the in-process server";
-    return { chroot: "", hostCount: 1, dial: () => target.dial(sameThread), clock, nameOf };
+    const client: InProcessClient = {
+      server: target,
+      isOver: () => isFinal(wire().state),
+      serverClosed: () => wire().serverClosed(),
+    };
+    return { chroot: "", hostCount: 1, dial: () => target.dial(client), clock, nameOf };
   }
   const { tls, unref } = options;
   const { hosts, chroot } = parseConnectString(target);
@@ -80,9 +87,9 @@ export async function connect(
     auth: new TextEncoder().encode(credential),
   }));
   const effective = isSharedDirectory(server) ? { ...resolved, ...optionsInDirectory(options) } : resolved;
-  const { chroot, ...target } = await targetOf(server, effective);
+  const { chroot, ...target } = await targetOf(server, effective, () => wire);
   const root = below === "/" ? chroot : `${chroot}${below}`;
-  const wire = new WireSession(effective, { chroot: root, ...target });
+  const wire: WireSession = new WireSession(effective, { chroot: root, ...target });
   for (const entry of credentials) wire.addAuth(entry);
   const session = new ClientSession(wire, acl);
   wire.start();

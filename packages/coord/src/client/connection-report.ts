@@ -17,6 +17,7 @@ export class ConnectionReport {
   #refusal = "the server rejected the credentials";
   #refusalCode: CoordErrorCode = "auth-failed";
   #isEndedByServer = false;
+  #isServerClosed = false;
 
   constructor(logger: Logger | undefined, nameOf: (host: number) => string) {
     this.#logger = logger;
@@ -67,6 +68,10 @@ export class ConnectionReport {
     this.#isEndedByServer = true;
   }
 
+  serverClosed(): void {
+    this.#isServerClosed = true;
+  }
+
   refused(reason: string): void {
     [this.#refusalCode, this.#refusal] = ["auth-failed", reason];
   }
@@ -112,6 +117,7 @@ export class ConnectionReport {
       case "suspended":
         return this.#cause?.message ?? "the client looks for a server that accepts writes";
       case "uncertain":
+        if (this.#isServerClosed) return "the in-process server has closed";
         return `no server has responded for ${timeoutMs} ms${last}`;
       case "expired":
         if (this.#isEndedByServer) return "the servers have ended the session";

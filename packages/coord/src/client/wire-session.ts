@@ -44,7 +44,7 @@ export interface WireTarget {
   readonly clock: ClientClock;
   /** Name of a host for messages, such as `10.0.0.1:2181`. */
   readonly nameOf?: (host: number) => string;
-  /** Set for a shared directory. Its hosts recognize a write that is sent again, so a new host fails no call. */
+  /** Set for a shared directory. Its hosts recognize a write that is sent again. */
   readonly directory?: DirectoryLife & {
     /** Gives up the membership after the session has ended. */
     readonly leave: () => Promise<void>;
@@ -68,6 +68,7 @@ export class WireSession {
   readonly #unsent = new Fifo<PendingCall>();
   readonly #sent = new Fifo<PendingCall>();
   #inFlightBytes = 0;
+  #isLastSentRead = false;
   readonly #shortWait = new ShortWait(() => this.#sent.length === 1);
   /** Called after each connect or reconnect. Changes may have been missed. */
   readonly resumed: Set<() => void> = new Set<() => void>();
@@ -144,6 +145,12 @@ export class WireSession {
     return reply;
   }
 
+  /** Ends the leases at once, because the only server has closed and its successor may end the session. */
+  serverClosed(): void {
+    this.#report.serverClosed();
+    this.#step({ kind: "doubt" });
+  }
+
   addAuth(auth: AuthRequest): void {
     this.#auths.push(auth);
     if (this.#isReady) this.#sendAuth(auth);
@@ -178,8 +185,11 @@ export class WireSession {
 
   #sendWaiting(): void {
     while (this.#inFlightBytes < inFlightBytesMax) {
-      const call = this.#unsent.shift();
+      const call = this.#unsent.first;
       if (call === undefined) return;
+      // If a new host had to repeat that read, it could already have this write.
+      if (this.#directory !== undefined && !call.isRead && this.#isLastSentRead && this.#sent.length > 0) return;
+      this.#unsent.shift();
       this.#send(call);
     }
   }
@@ -199,6 +209,7 @@ export class WireSession {
     call.frameBytes = frame.length;
     this.#inFlightBytes += frame.length;
     this.#sent.push(call);
+    this.#isLastSentRead = call.isRead;
     this.#life.sent(call.sentMs);
     this.#channel?.send(frame);
     this.#shortWait.begin();

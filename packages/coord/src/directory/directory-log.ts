@@ -119,7 +119,7 @@ export class DirectoryLog implements Replication {
     return writes;
   }
 
-  /** Answers a repeated write whose outcome is only in the snapshot. */
+  /** Returns the response to a repeated write whose outcome is only in the snapshot. */
   #lostOutcome({ sessionId, xid }: WriteRequest): Omit<Commit, "token"> {
     const err = errorCodes.connectionLoss;
     const txn: Txn = { sessionId, xid, zxid: this.#parts.machine.lastZxid, timeMs: 0n, body: { type: "error", err } };

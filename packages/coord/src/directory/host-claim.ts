@@ -11,7 +11,7 @@ import {
 import { join } from "node:path";
 import { CoordError } from "../coord-error.ts";
 
-/** Version of all that processes of one directory say to each other. docs/design/0020-shared-directory.md describes it. */
+/** Version of all that processes of one directory say to each other. docs/design/0022-shared-directory.md describes it. */
 export const protocolVersion = 1;
 
 /** The claim of the member that hosts the server. Only `id` is certain, because a power cut may leave an empty file. */
@@ -32,7 +32,12 @@ export function hostSocketOf(id: string): string {
   return `${id}.host`;
 }
 
-/** undefined: no member hosts. */
+/** Unlike `readClaim`, this needs no file descriptor. */
+export function hasClaim(folder: string, id: string): boolean {
+  return existsSync(join(folder, "host", id));
+}
+
+/** undefined: no member hosts, or the claim cannot be read now. */
 export function readClaim(folder: string): HostClaim | undefined {
   const [id] = attempt(() => readdirSync(join(folder, "host"))) ?? [];
   if (id === undefined) return undefined;

@@ -1,10 +1,13 @@
+import { existsSync } from "node:fs";
 import type { Socket } from "node:net";
+import { join } from "node:path";
 import { setTimeout } from "node:timers";
 import { connectInDirectory } from "@tutti/link/sockets";
 import { CoordError } from "../coord-error.ts";
 import {
   checkNotRemoved,
   type HostClaim,
+  hasClaim,
   hostSocketOf,
   protocolVersion,
   readClaim,
@@ -33,6 +36,11 @@ export class HostFinder {
   get hostName(): string {
     const { pid, hostname } = this.#claim ?? {};
     return `the host of ${this.#folder}${pid === undefined ? "" : `, process ${pid} on ${hostname},`}`;
+  }
+
+  /** False if somebody has removed the file of this member. */
+  get isMember(): boolean {
+    return existsSync(join(this.#folder, this.#id));
   }
 
   /** Waits without a limit, because a host that does not listen may be paused. undefined: the signal has aborted. */
@@ -68,7 +76,8 @@ export class HostFinder {
     const [folder, id] = [this.#folder, this.#id];
     checkNotRemoved(folder, id);
     const claim = readClaim(folder);
-    if (this.#own !== undefined && claim?.id !== id) {
+    if (this.#own !== undefined) {
+      if (hasClaim(folder, id)) return claim;
       const error = await this.#own.stopped;
       this.#own = undefined;
       if (error !== undefined) throw error;

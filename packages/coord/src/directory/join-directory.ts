@@ -86,6 +86,8 @@ function createHostChannel({ folder, finder, unref, logger }: ChannelParts): Byt
   // Periods are counted instead of time, because a pause of this process says nothing about the host.
   let silentPeriods = 0;
   const timer = setInterval(() => {
+    // A stopped host would not notice that the directory was removed. The next attempt to connect reports it.
+    if (!finder.isMember) socket?.destroy();
     if ((silentPeriods += 1) !== silence.periodsMax) return;
     const remedy = "calls wait until it continues or ends; if it is stopped, as by Ctrl-Z, continue it or kill it";
     warnLate("TUTTI_OPERATION", `${finder.hostName} does not respond: ${remedy}`, logger);

@@ -1,15 +1,14 @@
 import { readdirSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers";
-import { isMainThread } from "node:worker_threads";
-import { type LifeSocket, openLifeSocket, socketRealmOf, watchListener } from "@tutti/link/sockets";
+import { boundNameOf, type LifeSocket, openLifeSocket, socketRealmOf, watchListener } from "@tutti/link/sockets";
 
 /**
  * A thread that shows by a socket in a folder that it lives. Its id is the password of its sessions, so the stored sessions name
  * their owners.
  */
 export interface Member extends LifeSocket {
-  /** 16 bytes in hex: 4 for the realm of its socket, 4 for its process id or 0 in a worker thread, and 8 random ones. */
+  /** 16 bytes in hex: 4 for the realm of its socket, 4 for its process id, and 8 random ones. */
   readonly id: string;
 }
 
@@ -22,11 +21,12 @@ function hex(value: number): string {
 /** Opens the socket of a new member. Its file is named by `prefix` and the id. */
 export async function openMember(folder: string, prefix: string = ""): Promise<Member> {
   const random = [...crypto.getRandomValues(new Uint32Array(2))];
-  const id = socketRealmOf(folder) + [isMainThread ? process.pid : 0, ...random].map(hex).join("");
+  const id = socketRealmOf(folder) + [process.pid, ...random].map(hex).join("");
   const socket = await openLifeSocket(folder, prefix + id);
   try {
     // A pipe has no file by which others could find it.
     if (process.platform === "win32") writeFileSync(join(folder, prefix + id), "");
+    else if (process.platform !== "linux") writeFileSync(join(folder, boundNameOf(prefix + id)), "");
   } catch (thrown) {
     socket.close();
     throw thrown;
@@ -73,13 +73,16 @@ export function watchMember(folder: string, name: string, onEnd: () => void): Me
   return { hasEnded: probe(), stop };
 }
 
-/** True if a refusal may come from a paused process. Unlike Linux, macOS and the BSDs refuse connections if the backlog is full. */
+/**
+ * True if a refusal may come from a paused member. Unlike Linux, macOS and the BSDs refuse connections if the backlog is full. There, a
+ * member puts a file in the place where its socket was bound. Node.js removes that file when the socket closes, also with its thread.
+ */
 function hasFullBacklog(file: string): boolean {
   if (process.platform === "linux" || process.platform === "win32") return false;
   const pid = Number.parseInt(file.slice(-24, -16), 16);
   try {
     const bootMs = Date.now() - process.getBuiltinModule("node:os").uptime() * 1000;
-    return pid > 0 && statSync(file).mtimeMs > bootMs && process.kill(pid, 0);
+    return statSync(boundNameOf(file)).mtimeMs > bootMs && process.kill(pid, 0);
   } catch {
     // The file or the process does not exist.
     return false;

@@ -20,13 +20,20 @@ export interface ByteChannel {
   destroy(): void;
 }
 
-/** The argument of `dial` by a client that ends with the server's thread. Other callers may pass the channel on to another process. */
-export const sameThread: symbol = Symbol.for("tutti.coord.sameThread");
+/** The argument that `connect` passes to `dial`. Other callers of `dial` may pass the channel on to another process. */
+export interface InProcessClient {
+  /** The argument of `connect`. If it is a wrapper, the client may continue at another server. */
+  readonly server: Dialable;
+  /** True if the session has ended. */
+  isOver(): boolean;
+  /** Ends the leases of the client. */
+  serverClosed(): void;
+}
 
 /** A server that a client can connect to without an address, because it runs in the same process. */
 export interface Dialable {
-  /** Opens a connection to the server without a socket. `connect` passes a mark, by which a server knows a client of its own thread. */
-  dial(mark?: symbol): ByteChannel;
+  /** Opens a connection to the server without a socket. Ignore the argument, which is for Tutti's servers. */
+  dial(client?: unknown): ByteChannel;
   /** Says for people why the server accepts no sessions; undefined if it does, or the reason is unknown. */
   explainWait?(): string | undefined;
 }

@@ -1,3 +1,4 @@
+import { realClock } from "../client/real-timers.ts";
 import type { CallOptions, Session } from "../client/session.ts";
 import { CoordError } from "../coord-error.ts";
 import { isConnected, isFinal, type SessionState } from "../core/client/session-state.ts";
@@ -131,7 +132,8 @@ export function createLease(session: Session, { path, czxid }: LeaseNode, onRele
   };
   session.events.on("state", onState);
   if (isFinal(session.state) || session.state === "uncertain") lose(`the session is ${session.state}`);
-  watchOver();
+  // A lease that is released in this turn of the event loop needs no watch.
+  realClock.soon(watchOver);
   const end = async (): Promise<void> => {
     stop();
     try {

@@ -1,7 +1,8 @@
-import { rmSync } from "node:fs";
+import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { isSameRealm, listMembers, type Member, openMember, watchMember } from "../directory/member.ts";
 import type { Pipeline } from "../pipeline/pipeline.ts";
+import type { Dialable, InProcessClient } from "../ports/byte-channel.ts";
 
 /** Consensus ignores files whose names begin with `owner-`. */
 const prefix = "owner-sessions-";
@@ -13,7 +14,10 @@ const prefix = "owner-sessions-";
  * session has the id of a `Member` as its password. The next start ends it if that member is proved dead.
  */
 export class SessionOwners {
+  /** The object that the program has got. */
+  server: Dialable | undefined;
   readonly #directory: string;
+  readonly #clients = new Set<InProcessClient>();
   #own: Member | undefined;
   #dead: readonly string[] = [];
   #pipeline: Pipeline | undefined;
@@ -22,9 +26,13 @@ export class SessionOwners {
     this.#directory = directory;
   }
 
-  /** The password for sessions of this thread. undefined: the file system has no sockets, so they end only by their timeout. */
-  get password(): Uint8Array | undefined {
-    return this.#own && Buffer.from(this.#own.id, "hex");
+  /** Returns the password for a session of `connect(server)`. undefined: the session ends only by its timeout. */
+  passwordFor(given: unknown): Uint8Array | undefined {
+    const client = given as InProcessClient | undefined;
+    if (this.#own === undefined || client?.server === undefined || client.server !== this.server) return undefined;
+    for (const one of this.#clients) if (one.isOver()) this.#clients.delete(one);
+    this.#clients.add(client);
+    return Buffer.from(this.#own.id, "hex");
   }
 
   /** Call it at each start, when the directory is locked. */
@@ -45,10 +53,21 @@ export class SessionOwners {
     for (const id of this.#dead) this.#pipeline?.endSessionsOf(Buffer.from(id, "hex"));
   }
 
-  /** The socket stays open if it has sessions, because their clients may still trust their leases. */
-  close(): void {
+  /** Ends the leases of the open sessions, which can reach no other server. An empty file then counts as their dead owner. */
+  async close(): Promise<void> {
     this.#removeUnused();
-    if (this.#own !== undefined && !this.#hasSessions(this.#own.id)) this.#own.close();
+    const own = this.#own;
+    if (own === undefined) return;
+    if (!this.#hasSessions(own.id)) return own.close();
+    for (const client of this.#clients) client.serverClosed();
+    // The listeners of their state run first.
+    await Promise.resolve();
+    own.close();
+    try {
+      writeFileSync(join(this.#directory, prefix + own.id), "");
+    } catch {
+      // The sessions then end by their timeout.
+    }
   }
 
   #hasSessions(id: string): boolean {

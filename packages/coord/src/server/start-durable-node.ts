@@ -49,7 +49,7 @@ export async function startDurableNode(options: ResolvedOptions, join: Join): Pr
     serving: Promise.race([serving.promise, stopped.then(() => undefined)]),
     stopped,
     reloadTls: (certificates, port = "clients") => runs.change(port, (server) => server.reloadTls(certificates, port)),
-    dial: (mark) => runs.current.dial(mark),
+    dial: (client) => runs.current.dial(client),
     explainWait: () => runs.problem ?? runs.current.explainWait(),
     readMetrics: () => runs.current.readMetrics(),
     checkHealth: () =>

@@ -4,7 +4,7 @@ import type { EventEmitter } from "eventemitter3";
 import { inMicrotask } from "../client/real-timers.ts";
 import type { EventSource } from "../client/session.ts";
 import { CoordError } from "../coord-error.ts";
-import { type ByteChannel, type Dialable, sameThread } from "../ports/byte-channel.ts";
+import type { ByteChannel, Dialable } from "../ports/byte-channel.ts";
 import type { Pipeline } from "../pipeline/pipeline.ts";
 import { answerWord } from "./answer-word.ts";
 import type { ServerAddress } from "./client-port.ts";
@@ -54,7 +54,7 @@ export interface CoordServer extends AsyncDisposable, Dialable {
   /** Resolves when the server has stopped: with the error that stopped it, or undefined after `close`. A full disk only pauses it. */
   readonly stopped: Promise<CoordError | undefined>;
   /** Opens a connection within this process, without a socket. `connect(server)` uses it. */
-  dial(mark?: symbol): ByteChannel;
+  dial(client?: unknown): ByteChannel;
   /** Says for people why this member of an ensemble serves no clients; undefined while it has a leader. */
   explainWait(): string | undefined;
   /** Returns the content of `/metrics`, for an HTTP server of your own. */
@@ -203,8 +203,8 @@ function createServer({ context, ports, events, logger, stop, membership }: Serv
     },
     serving: Promise.race([firstLeader(replica), stopped.then(() => undefined)]),
     stopped,
-    dial: (mark) => {
-      const password = mark === sameThread ? membership?.owners?.password : undefined;
+    dial: (client) => {
+      const password = membership?.owners?.passwordFor(client);
       return createEmbeddedChannel(pipeline, { isOpen: () => closing === undefined, password });
     },
     explainWait: () => (closing === undefined && pipeline.leader === "none" ? waitsFor?.() : undefined),

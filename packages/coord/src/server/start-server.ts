@@ -40,10 +40,11 @@ export async function startCheckedServer(options: ServerOptions): Promise<CoordS
   const owners = new SessionOwners(directory);
   const server = await startDurableNode({ ...resolved, dataDir: directory }, (start) =>
     start({ ...standaloneMembership(directory), owners }),
-  ).catch((thrown: unknown) => {
-    owners.close();
+  ).catch(async (thrown: unknown) => {
+    await owners.close();
     throw thrown;
   });
+  owners.server = server;
   void server.stopped.then(() => owners.close());
   return serveAlone(server, signal);
 }

@@ -1,11 +1,11 @@
 import { execFile } from "node:child_process";
 import { once } from "node:events";
-import { chownSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { chownSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { promisify } from "node:util";
 import { Worker } from "node:worker_threads";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { connect, type Logger } from "../../src/index.ts";
+import { connect, type Logger, text } from "../../src/index.ts";
 import { createLock } from "../../src/recipes/index.ts";
 import { startServer } from "../../src/server/index.ts";
 import { join, memberProgram, newDirectory, startMember } from "./world.ts";
@@ -50,6 +50,26 @@ test("after all are killed, the next process finds the persistent nodes, no lock
     "host",
     "log",
   ]);
+});
+
+test("a read never sees a later write of its session, although the host is killed before it responds", async () => {
+  const directory = newDirectory();
+  const host = await startMember(directory);
+  const session = await join(directory);
+  await session.create("/job", "payload");
+  const log = path.join(directory, "tutti-coord/log");
+  const { size } = statSync(log);
+  const calls = Promise.all([session.create("/first"), session.getAs("/job", text), session.delete("/job")]);
+  await new Promise((resolve) => process.nextTick(resolve));
+  // This event loop stands still, so it reads no response. Its next write then fails, and drops the unread ones.
+  while (statSync(log).size === size);
+  host.child.kill("SIGKILL");
+  const isDead = (): boolean =>
+    readdirSync(`/proc/${host.child.pid}/task`).length === 1 &&
+    / Z /.test(readFileSync(`/proc/${host.child.pid}/stat`, "utf8"));
+  while (process.platform === "linux" && !isDead());
+  await session.sync();
+  expect((await calls)[1]).toBe("payload");
 });
 
 test("others continue while the event loop of the host is blocked", async () => {
@@ -99,6 +119,16 @@ describe.skipIf(process.platform === "win32")("with stopped processes", () => {
     const waiting = createLock(session, "/a").acquire();
     await holder.kill();
     await waiting;
+  });
+
+  test("a holder loses its lease if the directory is removed, although the host is stopped", async () => {
+    const directory = newDirectory();
+    const host = await startMember(directory);
+    const { signal } = await createLock(await join(directory), "/a").acquire();
+    host.child.kill("SIGSTOP");
+    rmSync(directory, { recursive: true });
+    await once(signal, "abort");
+    expect(signal.reason).toMatchObject({ code: "lease-lost" });
   });
 
   test("others wait for a stopped host with a warning that names it, and their timeouts and signals work", async () => {

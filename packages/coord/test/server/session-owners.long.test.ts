@@ -1,5 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { readdirSync } from "node:fs";
+import { cp } from "node:fs/promises";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { connect } from "../../src/index.ts";
 import { createLock } from "../../src/recipes/index.ts";
@@ -49,15 +50,20 @@ test.each(["server.connectString", "{ dial: () => server.dial() }"])(
   },
 );
 
-test("a session in process keeps its timeout while its process lives, because its lease is still trusted", async () => {
-  const dataDir = newDirectory();
-  const server = await startServer({ dataDir });
-  const session = await connect(server, { sessionTimeoutMs: 40_000 });
-  onTestFinished(() => session.close());
-  const lease = await createLock(session, "/lock").acquire();
-  await server.close();
-  expect([await isFreeAtNextStart(dataDir), lease.signal.aborted]).toEqual([false, false]);
-});
+test.each([true, false])(
+  "a server that closes frees a lock only if it has ended the lease (direct: %s)",
+  async (isDirect) => {
+    const dataDir = newDirectory();
+    const server = await startServer({ dataDir });
+    const session = await connect(isDirect ? server : { ...server }, { sessionTimeoutMs: 40_000 });
+    onTestFinished(() => session.close());
+    const lease = await createLock(session, "/lock").acquire();
+    await server.close();
+    // A socket in the directory would fail the copy.
+    await cp(dataDir, `${dataDir}-copy`, { recursive: true });
+    expect([lease.signal.aborted, await isFreeAtNextStart(dataDir)]).toEqual([isDirect, isDirect]);
+  },
+);
 
 test.each([false, true])("a lock in process passes on under fake timers (durable: %s)", async (isDurable) => {
   const options = isDurable ? { dataDir: newDirectory() } : {};

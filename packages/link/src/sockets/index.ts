@@ -2,5 +2,5 @@
 export { hasListener, type LifeSocket, openLifeSocket, watchListener } from "./life-socket.ts";
 export { listenOn } from "./listen-on.ts";
 export { loadTls } from "./load-tls.ts";
-export { connectInDirectory, listenInDirectory } from "./local-socket.ts";
+export { boundNameOf, connectInDirectory, listenInDirectory } from "./local-socket.ts";
 export { socketRealmOf } from "./socket-realm.ts";

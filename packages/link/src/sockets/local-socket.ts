@@ -5,6 +5,11 @@ import { join, resolve as absolute } from "node:path";
 /** Maximum length of a socket path on every Unix: 104 bytes with the final zero on macOS, 108 on Linux. */
 const pathBytesMax = 103;
 
+/** Returns the name under which a socket is bound, before it gets its own. */
+export function boundNameOf(name: string): string {
+  return `${name}.new`;
+}
+
 /**
  * Listens on a Unix socket in a directory, or on a named pipe on Windows. The name must be unique on the machine. The caller
  * removes the file. Processes in other containers can connect, too, because the kernel finds the socket by its file.
@@ -12,7 +17,7 @@ const pathBytesMax = 103;
 export async function listenInDirectory(server: Server, directory: string, name: string): Promise<void> {
   const isPipe = process.platform === "win32";
   // Between bind and listen, a socket refuses connections like that of a dead process. So it gets its name afterwards.
-  const first = isPipe ? name : `${name}.new`;
+  const first = isPipe ? name : boundNameOf(name);
   await withAddress(directory, first, async (path) => {
     await new Promise<void>((resolve, reject) => {
       server.on("error", reject);

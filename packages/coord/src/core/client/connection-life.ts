@@ -31,6 +31,8 @@ export type LifeInput =
   /** The channel is lost, or the server sent invalid data. */
   | { readonly kind: "lost" }
   | { readonly kind: "tick" }
+  /** The session may end before its timeout. */
+  | { readonly kind: "doubt" }
   /** Result of a probe. A server that did not answer counts as not writable. */
   | { readonly kind: "probed"; readonly host: number; readonly isWritable: boolean }
   | { readonly kind: "end"; readonly state: "closed" | "refused" };
@@ -215,6 +217,9 @@ export class ConnectionLife {
         return this.#lost(monotonicMs);
       case "tick":
         return this.#tick(monotonicMs);
+      case "doubt":
+        if (!this.#hasSession) return [];
+        return [...this.#become("uncertain"), { kind: "drop" }, ...this.#lost(monotonicMs)];
       case "probed":
         return this.#probed(input, monotonicMs);
       case "end":
