@@ -1,4 +1,4 @@
-import { declareReading, onlyReads } from "@tutti/runtime";
+import { declareReading, findEffect, onlyReads } from "@tutti/runtime";
 import { checkFraction, checkFunction, checkPartitionCount, checkSeed } from "../base/check-argument.ts";
 import { checkRdd } from "./rdd-handle.ts";
 import { DatasetError } from "../base/dataset-error.ts";
@@ -121,7 +121,8 @@ export class TransformationsHandle extends RddHandle {
   sortBy(key: Call, options?: SortOptions): this {
     const checked = checkSortOptions("sortBy", options);
     checkFunction("sortBy", key);
-    if (onlyReads(key)) return this.sortByPureKey(key, checked);
+    // `onlyReads` alone trusts a method of the user that has a built-in name.
+    if (onlyReads(key) && findEffect([key], "change") === undefined) return this.sortByPureKey(key, checked);
     return this.map((element: unknown) => [key(element), element])
       .sortByPureKey((pair: unknown) => (pair as unknown[])[0], checked)
       .map((pair: unknown) => (pair as unknown[])[1]);

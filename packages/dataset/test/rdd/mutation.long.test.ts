@@ -69,6 +69,12 @@ test.each(Object.entries(programs))(
     }),
 );
 
+test("sortBy calls a key that changes its row once, also if its method has a built-in name", async () => {
+  const rules = { normalize: change };
+  const sorted = contexts[0]!.parallelize(items()).sortBy((item) => rules.normalize(item).price);
+  expect((await sorted.collect()).map(({ price }) => price)).toEqual([10, 10, 20, 30]);
+});
+
 test("a change to a result does not reach the persisted rows", () =>
   expectSameEverywhere(async (tutti) => {
     const kept = tutti.parallelize(items()).persist();

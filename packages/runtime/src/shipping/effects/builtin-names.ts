@@ -15,9 +15,13 @@ export const searchingNames: ReadonlySet<string> = namesOf("has get includes ind
 /** Methods that return an element of their receiver. */
 export const pickingNames: ReadonlySet<string> = namesOf("at find findLast get");
 
-/** Functions and classes that always return a new object. */
+/** Methods of arrays and strings that always return a new object. */
+export const creatingMethodNames: ReadonlySet<string> = namesOf(`
+  concat filter flat flatMap map split match toReversed toSorted toSpliced with`);
+
+/** Functions and classes that always return a new object, if they are built in. */
 export const creatingNames: ReadonlySet<string> = namesOf(`
-  concat filter flat flatMap map split match toReversed toSorted toSpliced with toArray keys values entries from of fromEntries
+  ${[...creatingMethodNames].join(" ")} toArray keys values entries from of fromEntries
   create parse alloc structuredClone createHash createHmac Array Map Set WeakMap WeakSet Date URL URLSearchParams Error`);
 
 /** Methods that change only their receiver, and return it. */
@@ -47,6 +51,11 @@ const readingPattern =
 /** True if the built-in functions of this name change neither their receiver nor their arguments. */
 export function isReadingName(name: string): boolean {
   return name !== "sort" && (readingNames.has(name) || readingPattern.test(name));
+}
+
+/** True if strings, numbers or regular expressions have a method of this name. */
+export function isMethodOfText(name: string): boolean {
+  return name in String.prototype || name in Number.prototype || name in RegExp.prototype;
 }
 
 const copiedClasses = [Array, Map, Set, Date, Buffer, DataView, ArrayBuffer, Function];

@@ -5,12 +5,13 @@ import { childrenOf } from "../closure/syntax-scope.ts";
 import {
   changesOnlyReceiver,
   isMethodOfData,
+  isMethodOfText,
   isReadingName,
   iteratingNames,
   mappingNames,
   searchingNames,
 } from "./builtin-names.ts";
-import { calleeOf, ValueOrigins, type Path } from "./value-origins.ts";
+import { calleeOf, ValueOrigins, type Origin, type Path } from "./value-origins.ts";
 
 /** A use of a value from outside. `builtin` and `primitive` are conditions that the value must meet. */
 export interface PathUse {
@@ -38,8 +39,24 @@ export function effectsOfText(text: string): TextEffects {
   return effects;
 }
 
-/** Methods that a Buffer lacks, and `sort`, which is rare on bytes. */
-const ofSlices = /^(?:sort|push|pop|shift|unshift|splice)$/;
+/** True if a call shows that its receiver is no Buffer, whose `slice` shares its bytes. */
+function excludesBuffer(name: string, [comparator]: readonly AnyNode[]): boolean {
+  if (name !== "sort") return !(name in Buffer.prototype);
+  if (comparator?.type !== "ArrowFunctionExpression") return false;
+  const [element] = comparator.params;
+  if (element?.type !== "Identifier") return element?.type === "ArrayPattern" || element?.type === "ObjectPattern";
+  const readsField = (node: AnyNode): boolean => {
+    const { receiver, name: key = "valueOf" } = calleeOf(node);
+    const isField = receiver?.type === "Identifier" && receiver.name === element.name && !(key in Number.prototype);
+    return isField || childrenOf(node).some(readsField);
+  };
+  return readsField(comparator.body);
+}
+
+/** An unknown receiver may be an object of the user, with its own `resolve` or `format`. */
+function isReadingMethod(name: string, receiver: Origin["kind"]): boolean {
+  return isReadingName(name) && (receiver !== "unknown" || isMethodOfData(name) || isMethodOfText(name));
+}
 
 class EffectReader implements TextEffects {
   mayChange: boolean = false;
@@ -121,15 +138,17 @@ class EffectReader implements TextEffects {
       this.#use(callee, "builtin");
       return this.#change(first);
     }
+    // Its option `transfer` empties buffers.
+    this.mayChange ||= name === "structuredClone" && second !== undefined;
     this.#visitSteps(callee);
     this.#use(callee, "call");
     if ((receiver ?? callee).type === "Super") this.mayChange ||= !this.#isClass;
     else if (receiver === undefined) {
       this.mayChange ||= this.#origins.of(callee).some(({ kind }) => kind !== "path" && kind !== "function");
-    } else if (this.#origins.of(receiver).some(({ kind }) => kind !== "path") && !isReadingName(name)) {
+    } else if (this.#origins.of(receiver).some(({ kind }) => kind !== "path" && !isReadingMethod(name, kind))) {
       // A method with an unknown name belongs to an object that is never copied. It can only change the rows that it gets.
       const isHarmless = name !== "" && !isMethodOfData(name) && args.every((one) => this.#isPrimitive(one));
-      if (changesOnlyReceiver(name)) this.#change(receiver, ofSlices.test(name));
+      if (changesOnlyReceiver(name)) this.#change(receiver, excludesBuffer(name, args));
       else this.mayChange ||= !isHarmless;
     }
   }

@@ -1,7 +1,7 @@
 import type { AnyNode, CallExpression, NewExpression } from "acorn";
 import { childrenOf } from "../closure/syntax-scope.ts";
 import { keyOf } from "../state/variable-uses.ts";
-import { chainingNames, creatingNames, iteratingNames, pickingNames } from "./builtin-names.ts";
+import { chainingNames, creatingMethodNames, creatingNames, iteratingNames, pickingNames } from "./builtin-names.ts";
 
 /** A way from a free variable or `this` to some values. The key undefined stands for every element or property. */
 export interface Path {
@@ -95,7 +95,8 @@ export class ValueOrigins {
     if (receiver !== undefined && chainingNames.has(name))
       return this.of(receiver).map((one) => (one.kind === "path" ? { kind: "unknown" } : one));
     if (receiver !== undefined && pickingNames.has(name)) return within(this.of(receiver), undefined);
-    if (receiver !== undefined && name === "slice" && maker === undefined) return [{ kind: "slice" }];
+    if (receiver !== undefined && name === "slice" && maker === undefined)
+      return this.of(receiver).map((one) => (one.kind === "new" ? one : { kind: "slice" }));
     if (maker?.root === "Object" && /^(?:assign|freeze)$/.test(name) && first !== undefined) return this.of(first);
     if (node.type === "NewExpression" && /\dArray$|ClampedArray$/.test(name) && maker !== undefined) {
       // With a buffer as its argument, a typed array shares the bytes.
@@ -108,7 +109,8 @@ export class ValueOrigins {
             : unknown[0]!,
       );
     }
-    const isCreating = creatingNames.has(name) && !(name === "from" && maker?.root !== "Array");
+    const names = maker === undefined ? creatingMethodNames : creatingNames;
+    const isCreating = names.has(name) && !(name === "from" && maker?.root !== "Array");
     return isCreating && callees.length === 1 && (receiver ?? maker) !== undefined ? [{ kind: "new", maker }] : unknown;
   }
 

@@ -11,6 +11,7 @@ const variables = `
   const shared = broadcast(new Map([[1, { label: "a" }]])), isOpen = (r) => r.status === Status.open;
   class Money { constructor(r) { this.n = r.n; } format() { return this.n.toFixed(2); } }
   class Fixer { constructor(r) { this.r = r; } fix() { this.r.n = 0; } }
+  class View { constructor(r) { this.r = r; } values() { return this.r.items; } }
   class Child extends Fixer {}
   const fixer = new Fixer({}), fixers = new Set([fixer])`;
 
@@ -27,7 +28,8 @@ const builtinReaders = [
   "(r) => ids.has(r)",
   "function (r) { let n = 0; for (const x of r) n += x; return n; }",
   "(r) => String(r.id) + JSON.stringify(r) + r.name.trim().split(' ').map(Number).join() + new Date(r.at).getUTCDay()",
-  "(r) => [[...r.items].sort(), r.items.slice().sort((a, b) => a - b), Object.keys(r).reverse(), new Set(r.items).size]",
+  "(r) => [[...r.items].sort(), r.items.slice().sort((a, b) => a.n - b.n), Object.keys(r).reverse(), new Set(r.items).size]",
+  "(r) => r.name.split(' ').slice(1).sort()",
   "(r) => { const all = [], copy = { ...r }; copy.n = 1; all.push(copy); return Object.assign({}, all); }",
   "(r) => r.items.reduce((seen, x) => { seen[x] = true; return seen; }, {})",
   "(r) => { const out = new Float64Array(r.items.length); out[0] = 1; if (!r) throw new Fixer(r); return r.shape.area(2); }",
@@ -56,6 +58,11 @@ test.each([
   "(r) => r.at.setHours(0)",
   "(r) => r.bytes.writeUInt8(1)",
   "(r) => r.bytes.slice(0, 1).fill(1)",
+  "(r) => r.bytes.slice().sort()",
+  "(r) => r.bytes.slice(1).sort((a, b) => a.toString().localeCompare(b.toString()))",
+  "(r) => new View(r).values().sort()",
+  "([rule, r]) => rule.resolve(r)",
+  "(r) => structuredClone(r, { transfer: [r.buffer] })",
   "(r) => new Int8Array(r.buffer).fill(1)",
   "(r) => new Int8Array(buffer).fill(1)",
   "(r) => Buffer.from(r.buffer).fill(1)",
