@@ -18,12 +18,14 @@ const searched = new WeakMap<object, ImportedValue | undefined>();
 /** Returns the first of some values that a thread can import. Each value holds the next one. */
 export function findExport(values: readonly unknown[], reader: FunctionReader): Export | undefined {
   const functions = values.filter((value): value is AnyFunction => typeof value === "function");
+  // A thread would import the real module in place of a mock.
+  const hasMock = values.some((value) => types.isProxy(value)) || functions.some((fn) => "_isMockFunction" in fn);
   const near = functions.flatMap((fn) => {
     const origin = reader.originOf(fn);
     const file = origin && fileOf(origin.script.url);
     // Tutti's internal chunks have other names in each release, so a stored job must not import them.
     if (origin === undefined || (file !== undefined && isOwnFile(file))) return [];
-    return [...importsAround(origin), ...exportsAround(fn, origin)];
+    return [...importsAround(origin, hasMock), ...exportsAround(fn, origin)];
   });
   for (const value of values) {
     const imported = findAmong(near, value);
@@ -49,10 +51,11 @@ function findAmong(exports: readonly Export[], wanted: unknown): ImportedValue |
   return undefined;
 }
 
-function importsAround({ script, scopes }: FunctionOrigin): readonly Export[] {
+function importsAround({ script, scopes }: FunctionOrigin, hasMock: boolean): readonly Export[] {
   const top = scopes.filter(({ description }) => description === "Module");
   return [...script.copiedBindings].flatMap(([name, binding]) => {
-    const value = variableIn(top, name);
+    if (hasMock && binding.mayBeMock === true) return [];
+    const value = variableIn(binding.mayBeMock === true ? scopes : top, name);
     const imported = importedValueOf(binding, script.url, value);
     return imported === undefined ? [] : [[value, imported] as const];
   });

@@ -24,6 +24,8 @@ export interface ImportBinding {
   readonly attributes?: Readonly<Record<string, string>>;
   /** `require` and `interop` (a helper around `require`) count only if the live value agrees. */
   readonly form: "import" | "require" | "interop" | "runner";
+  /** True for an import of a test file with `vi.mock`, which vitest turns into a dynamic import. It may be a mock. */
+  readonly mayBeMock?: boolean;
 }
 
 /** Facts from the text of a file that hold for all functions in it. */
@@ -34,7 +36,7 @@ export interface ScriptFacts {
   readonly bindings: ReadonlyMap<string, ImportBinding>;
   /**
    * Imports that are sent as copies if that is possible: those of a file with `export { name }`. Released programs rely on the copies,
-   * for example of a table that they fill at their start. Also those that only jest can resolve.
+   * for example of a table that they fill at their start. Also those that only jest can resolve, and those beside `vi.mock`.
    */
   readonly copiedBindings: ReadonlyMap<string, ImportBinding>;
   /** Exported names, by local name. An anonymous default export is listed under its text. */
@@ -76,7 +78,8 @@ export function readScript(url: string, source: string, isModule: boolean): Scri
   const isStrict =
     isModule ||
     /^(?:\s|\/\/.*|\/\*(?:[^*]|\*(?!\/))*\*\/|;|\(?function\s*\([^)]*\)\s*\{)*(['"])use strict\1/.test(source);
-  const isCopied = (binding: ImportBinding): boolean => hasExportList || isOnlyInJest(binding, toUrl(url));
+  const isCopied = (binding: ImportBinding): boolean =>
+    hasExportList || binding.mayBeMock === true || isOnlyInJest(binding, toUrl(url));
   return {
     url: toUrl(url),
     isStrict,
@@ -242,8 +245,10 @@ function loadedModule(init: Expression): ImportBinding | undefined {
   if (init.type === "AwaitExpression") {
     const { argument } = init;
     if (argument.type === "ImportExpression") return literalBinding(argument.source, "runner");
-    const isRunner = argument.type === "CallExpression" && isNamed(argument.callee, "__vite_ssr_import__");
-    return isRunner ? literalBinding(argument.arguments[0], "runner") : undefined;
+    if (argument.type !== "CallExpression") return undefined;
+    const binding = literalBinding(argument.arguments[0], "runner");
+    if (isNamed(argument.callee, "__vite_ssr_dynamic_import__")) return binding && { ...binding, mayBeMock: true };
+    return isNamed(argument.callee, "__vite_ssr_import__") ? binding : undefined;
   }
   if (init.type !== "CallExpression") return undefined;
   const [first] = init.arguments;

@@ -37,8 +37,15 @@ const ofValues: ReadonlySet<RefusalReason> = new Set([
 ]);
 const forValues = " Or import the value from a module other than the main one, or create it with perThread().";
 
+/** Vitest gives such names to the imports of a file with `vi.mock`. */
+const mockedImport = /\b__vi_import_\d+__/;
+const forMocks =
+  "A module that vi.mock replaces cannot be sent. Let the function call a plain function of the test instead, or move it into a file " +
+  "without vi.mock, so that threads import the real module.";
+
 /** Returns the error for something that cannot be serialized. `finding` is a sentence without its full stop. */
 export function refuse(reason: RefusalReason, path: string, finding: string): RuntimeError {
-  const message = `${finding} (${reason}, at ${path}). ${advice[reason]}${ofValues.has(reason) ? forValues : ""}`;
+  const remedy = mockedImport.test(path) ? forMocks : `${advice[reason]}${ofValues.has(reason) ? forValues : ""}`;
+  const message = `${finding} (${reason}, at ${path}). ${remedy}`;
   return new RuntimeError("cannot-travel", message, { refusal: { reason, path } });
 }

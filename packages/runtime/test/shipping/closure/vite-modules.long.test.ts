@@ -26,6 +26,21 @@ test("under vitest, threads load modules that only Vite can compile", async () =
     "lib/index.ts": 'export * from "./twice"; export { four } from "./size";',
     "lib/late.ts": "export enum Kind { Late }",
     "lib/kind.ts": 'import "./table"; export const kind = () => import("./late");',
+    "lib/fetcher.ts": 'export const fetcher = () => "real";',
+    "lib/sender.ts": 'export const sender = () => "real";',
+    "mock.test.ts": `import { createExecutor } from "@tutti/runtime";
+      import { expect, test, vi } from "vitest";
+      import { next } from "./lib/counter";
+      import { fetcher } from "./lib/fetcher";
+      import { sender } from "./lib/sender";
+      vi.mock("./lib/fetcher", () => ({ fetcher: () => "mock" }));
+      vi.mock("./lib/sender");
+      test("beside mocks", async () => {
+        await using executor = createExecutor({ threads: 1 });
+        expect(await executor.submit(() => next())).toBe(1);
+        await expect(executor.submit(() => fetcher())).rejects.toThrow("vi.mock");
+        await expect(executor.submit(() => sender())).rejects.toThrow("vi.mock");
+      });`,
     "pool.test.ts": `import { createExecutor } from "@tutti/runtime";
       import { expect, test } from "vitest";
       import { Box, four, twice } from "./lib";
@@ -43,5 +58,5 @@ test("under vitest, threads load modules that only Vite can compile", async () =
     cwd,
     env,
   });
-  expect(stdout).toMatch(/Tests +1 passed/);
+  expect(stdout).toMatch(/Tests +2 passed/);
 });
