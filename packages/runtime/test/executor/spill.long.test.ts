@@ -150,7 +150,7 @@ test("a task over the heap limit of its thread fails at once, and the executor g
 
 // Windows has no sockets in directories.
 test.skipIf(process.platform === "win32")(
-  "a job removes the files of a killed process, also of another container, but none with a living or unknown owner",
+  "a job removes the files of a killed process, but none with a living or unknown owner",
   async () => {
     const spillDirectory = path.join(directory, "shared");
     mkdirSync(path.join(spillDirectory, "tutti-blocks-unknown"), { recursive: true });
@@ -160,7 +160,7 @@ test.skipIf(process.platform === "win32")(
     const child = spawn(process.execPath, ["--conditions=@tutti/source", "--input-type=module", "--eval", program]);
     const sockets = (): Dirent[] =>
       readdirSync(spillDirectory, { recursive: true, withFileTypes: true }).filter(
-        (one) => one.isSocket() && /^[\da-f-]+$/.test(one.name),
+        (one) => one.isSocket() && /^owner-\w+$/.test(one.name),
       );
     const namesAfterJob = async (): Promise<string[]> => {
       const executor = createThreadExecutor({ threadsMax: 1, spillDirectory });
@@ -170,12 +170,13 @@ test.skipIf(process.platform === "win32")(
     };
     await expect.poll(sockets, { timeout: 60_000 }).toHaveLength(1);
     const { parentPath, name } = sockets()[0]!;
-    // Another container has another host name, and the same kernel.
-    if (process.platform === "linux")
-      renameSync(path.join(parentPath, name), path.join(parentPath, name.replace(/^\w+/, "0")));
     expect(await namesAfterJob()).toHaveLength(2);
     child.kill("SIGKILL");
     await once(child, "exit");
+    // The socket of another machine rejects connections, too.
+    renameSync(path.join(parentPath, name), path.join(parentPath, "owner-00000000"));
+    expect(await namesAfterJob()).toHaveLength(2);
+    renameSync(path.join(parentPath, "owner-00000000"), path.join(parentPath, name));
     expect(await namesAfterJob()).toEqual(["tutti-blocks-unknown"]);
     await rm(spillDirectory, { recursive: true });
   },
