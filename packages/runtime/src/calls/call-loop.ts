@@ -5,6 +5,7 @@ import type { JobEvents } from "../core/job-events.ts";
 import { thrownText } from "../executor/portable-error.ts";
 import { RuntimeError } from "../runtime-error.ts";
 import type { Call, CallAnswer, CallLane, RunningBatch } from "./call-lane.ts";
+import { snapshotArguments } from "../codec/row-copier.ts";
 import { checkTravels } from "../codec/serialized-values.ts";
 import type { CallNote } from "./call-notes.ts";
 import { claimTransfers } from "./moved.ts";
@@ -58,7 +59,7 @@ export interface StartedCall {
 export interface CallLoop<Code> {
   readonly work: OpenWork;
   /** Queues a call. */
-  start(call: NewCall<Code>, options: Pick<CallOptions, "attemptsMax" | "retriesMax" | "onTaskProgress">): StartedCall;
+  start(call: NewCall<Code>, options: CallOptions): StartedCall;
   /** Ends all calls with `executor-closed`. */
   close(): void;
 }
@@ -224,12 +225,16 @@ export function createCallLoop<Code>(lane: CallLane<Code>, emitter: EventEmitter
 
   return {
     work: new OpenWork(),
-    start({ code, args, index, overlapGroup }, { attemptsMax = defaultAttemptsMax, retriesMax = 0, onTaskProgress }) {
+    start({ code, args: given, index, overlapGroup }, options) {
+      const { attemptsMax = defaultAttemptsMax, retriesMax = 0, onTaskProgress } = options;
       if (isClosed) throw new RuntimeError("executor-closed", "the executor is closed");
-      for (const arg of args) checkTravels(arg, lane);
+      for (let at = 0; at < given.length; at += 1) checkTravels(given[at], lane, at);
+      const args = snapshotArguments(given);
       const transfers = claimTransfers(args);
       const id = callCount++;
-      repeatCount = lastIds.get(code as object) === id - 1 ? repeatCount + 1 : 0;
+      // A call with a deadline must not wait in a batch while a thread is free.
+      const hasDeadline = options.timeoutMs !== undefined || options.signal !== undefined;
+      repeatCount = !hasDeadline && lastIds.get(code as object) === id - 1 ? repeatCount + 1 : 0;
       lastIds.set(code as object, id);
       // A moved buffer is not available for a second attempt.
       const queued =

@@ -1,4 +1,5 @@
 import { checkOptions, type OptionNames, type OptionRules, showValue } from "@tutti/stdx";
+import { snapshotArguments } from "../codec/row-copier.ts";
 import type { AnyFunction } from "../core/job.ts";
 import { RuntimeError } from "../runtime-error.ts";
 import type { CallLane } from "./call-lane.ts";
@@ -49,7 +50,7 @@ export function createSubmitter<Code>(
       checkFunction("submit", fn);
       const code = accept(fn as AnyFunction, true);
       try {
-        const ready = args.some(isThenable) ? await Promise.all(args) : args;
+        const ready = args.some(isThenable) ? await Promise.all(snapshotArguments(args)) : args;
         return (await endOf(loop.start({ code, args: ready, index: 0 }, options), options)) as never;
       } finally {
         release(code);

@@ -73,7 +73,7 @@ async function runBatch(batch: readonly Call<AnyFunction>[], onNote: BatchStart[
 async function answerOf(call: () => unknown): Promise<CallAnswer> {
   try {
     const value: unknown = await call();
-    checkTravels(value, { isSerialized: false });
+    checkTravels(value, { isSerialized: false }, "the result");
     return { kind: "value", value };
   } catch (error) {
     return { kind: "error", error };

@@ -42,6 +42,34 @@ export function copyArguments(args: readonly unknown[], moved: readonly unknown[
   return args.map((arg) => (moved.includes(ArrayBuffer.isView(arg) ? arg.buffer : arg) ? arg : copier.copyGraph(arg)));
 }
 
+/** Each waiting call holds its own snapshot, and a million calls may share one large argument. */
+const snapshotValuesMax = 256;
+
+/**
+ * Copies the small arguments of a call, so that later changes do not reach it. Buffers are not copied. If the arguments have too many
+ * values, it copies none of them, because one may be a part of another.
+ */
+export function snapshotArguments(args: readonly unknown[]): readonly unknown[] {
+  if (!args.some(isObject)) return args;
+  const copier = new RowCopier();
+  const values = [...args];
+  let objectCount = 0;
+  for (let index = 0; index < values.length; index += 1) {
+    const value = values[index];
+    if (!isObject(value)) continue;
+    if (ArrayBuffer.isView(value) || value instanceof ArrayBuffer) {
+      copier.keep(value);
+      continue;
+    }
+    objectCount += 1;
+    const isListed = Array.isArray(value) || value instanceof Set || value instanceof Map;
+    for (const part of isListed ? (value as Iterable<unknown>) : Object.values(value))
+      if (values.push(part) > snapshotValuesMax) return args;
+  }
+  // A single object shares no parts, and a tree is faster to copy than a graph.
+  return args.map((arg) => (objectCount === 1 && isObject(arg) ? copier.copyRow(arg, false) : copier.copyGraph(arg)));
+}
+
 function isObject(value: unknown): value is object {
   return typeof value === "object" && value !== null;
 }
@@ -51,6 +79,11 @@ class RowCopier {
   readonly #copies: Map<object, object> = new Map();
   /** Negative: the current row is too large or too deep for a tree, and may have a cycle. */
   #objectsLeft: number = 0;
+
+  /** Makes copies refer to the value itself. */
+  keep(value: object): void {
+    this.#copies.set(value, value);
+  }
 
   copyRow(row: object, isPlainTuple: boolean): unknown {
     this.#objectsLeft = treeObjectsMax;

@@ -11,20 +11,27 @@ export interface TravelRules {
   readonly checkedObjectsMax?: number;
 }
 
+/** The place of a value in a call, for errors. A number is the index of an argument. */
+type ValuePlace = number | "the result";
+
 /**
  * Throws `cannot-travel` if V8's serializer would silently change the value. If the value `isSerialized`, it also throws for what the
  * serializer refuses, because that would fail a whole batch.
  */
-export function checkTravels(value: unknown, { isSerialized, checkedObjectsMax: objectsMax }: TravelRules): void {
+export function checkTravels(
+  value: unknown,
+  { isSerialized, checkedObjectsMax: objectsMax }: TravelRules,
+  place?: ValuePlace,
+): void {
   if (typeof value === "function" || typeof value === "symbol" || (typeof value === "object" && value !== null)) {
     const seen = new Set<object>();
-    refuseWhatWouldChange(value, seen, { objectsMax });
-    if (isSerialized) for (const part of seen) refuseUnserializable(part);
+    refuseWhatWouldChange(value, seen, { objectsMax, place });
+    if (isSerialized) for (const part of seen) refuseUnserializable(part, place);
   }
 }
 
-function refuseUnserializable(part: object): void {
-  if (types.isProxy(part)) throw cannotTravel("a Proxy");
+function refuseUnserializable(part: object, place: ValuePlace | undefined): void {
+  if (types.isProxy(part)) throw cannotTravel("a Proxy", place);
   if (Array.isArray(part)) return;
   const buffer = ArrayBuffer.isView(part) ? part.buffer : part;
   if (buffer instanceof ArrayBuffer && buffer.detached) {
@@ -66,26 +73,31 @@ export function refuseWhatWouldChange(
   {
     instances,
     objectsMax = Infinity,
-  }: { readonly instances?: ValueInstances; readonly objectsMax?: number | undefined } = {},
+    place,
+  }: {
+    readonly instances?: ValueInstances;
+    readonly objectsMax?: number | undefined;
+    readonly place?: ValuePlace | undefined;
+  } = {},
 ): void {
   const pending: unknown[] = [root];
   while (pending.length > 0 && seen.size < objectsMax) {
     const value = pending.pop();
     if (typeof value === "function" || typeof value === "symbol")
-      throw cannotTravel(`the ${typeof value} ${String(value)}`);
+      throw cannotTravel(`the ${typeof value} ${String(value)}`, place);
     if (typeof value !== "object" || value === null || seen.has(value)) continue;
     seen.add(value);
     const prototype: unknown = Object.getPrototypeOf(value);
     if (!restoredPrototypes.has(prototype) && !(instances && addInstance(instances, value)))
-      throw cannotTravel(`an instance of ${classNameOf(value)}`);
-    if (Object.getOwnPropertySymbols(value).length > 0) throw cannotTravel("an object with symbol keys");
+      throw cannotTravel(`an instance of ${classNameOf(value)}`, place);
+    if (Object.getOwnPropertySymbols(value).length > 0) throw cannotTravel("an object with symbol keys", place);
     if (prototype === Object.prototype || prototype === Array.prototype) {
       // The usual case has a path of its own, which takes half the time.
       for (const part of Object.values(value) as unknown[])
         if (typeof part !== "number" && typeof part !== "string") pending.push(part);
       continue;
     }
-    if (isError(value) && Object.keys(value).length > 0) throw cannotTravel("an Error with own properties");
+    if (isError(value) && Object.keys(value).length > 0) throw cannotTravel("an Error with own properties", place);
     if (value instanceof Map) for (const [key, item] of value) pending.push(key, item);
     else if (value instanceof Set) for (const item of value) pending.push(item);
     else if (!ArrayBuffer.isView(value)) {
@@ -99,10 +111,11 @@ function classNameOf(value: object): string {
   return name === undefined || name === "" || name === "Object" ? "an anonymous class" : name;
 }
 
-function cannotTravel(what: string): RuntimeError {
+function cannotTravel(what: string, place: ValuePlace | undefined): RuntimeError {
+  const found = place === undefined ? "" : `; found in ${typeof place === "number" ? `argument ${place + 1}` : place}`;
   return new RuntimeError(
     "cannot-travel",
-    `${what} cannot be serialized for another thread: map it to plain values (numbers, strings, arrays, objects, Map, Set, Date)`,
+    `${what} cannot be serialized for another thread: map it to plain values (numbers, strings, arrays, objects, Map, Set, Date)${found}`,
   );
 }
 

@@ -162,7 +162,7 @@ export function checkedBatch(message: CallsMessage): WithBuffers<CallsMessage> {
   const calls: SentCall[] = [];
   for (const call of message.calls) {
     try {
-      checkTravels(call.args, { isSerialized: true });
+      for (const [index, arg] of call.args.entries()) checkTravels(arg, { isSerialized: true }, index);
     } catch (thrown) {
       if (calls.length === 0) throw thrown;
       break;

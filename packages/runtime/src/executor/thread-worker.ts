@@ -138,7 +138,7 @@ async function answerCall(
     // The size of a result is estimated from its objects.
     const flat = isMeasured ? undefined : flatten(value);
     if (flat !== undefined) return { kind: "flat", flat };
-    checkTravels(value, { isSerialized: true });
+    checkTravels(value, { isSerialized: true }, "the result");
     return { kind: "value", value };
   } catch (thrown) {
     return { kind: "error", error: portError(thrown) };

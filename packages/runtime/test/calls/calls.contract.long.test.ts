@@ -55,6 +55,30 @@ describe.each([
     );
   });
 
+  test("small arguments keep the values of their submit, and each call has its own", async () => {
+    const query = { page: 0 };
+    const pages: Promise<number>[] = [];
+    for (; query.page < 3; query.page += 1) pages.push(executor.submit((one) => one.page, query));
+    for (; query.page < 5; query.page += 1)
+      pages.push(executor.submit((one, more) => one.page + more, query, Promise.resolve(0)));
+    expect(await Promise.all(pages)).toEqual([0, 1, 2, 3, 4]);
+    const same = Array.from({ length: 40 }, () => query);
+    expect(await executor.map(same, (one) => (one.page += 1))).toEqual(same.map(() => 6));
+    function* reusing(): Generator<number[]> {
+      for (const chunk = [0]; chunk[0]! < 4; chunk[0]! += 1) yield chunk;
+    }
+    expect(await executor.map(reusing(), (chunk) => chunk.join())).toEqual(["0", "1", "2", "3"]);
+    const found = executor.submit((all, one) => [all[1] === one, all[0]], [Buffer.of(1), query], query);
+    expect(await found).toEqual([true, Buffer.of(1)]);
+  });
+
+  test("the error for a value that cannot be sent names the argument or the result", async () => {
+    await expect(executor.submit((...all: unknown[]) => all, 1, [new URL("file:///")])).rejects.toThrow(
+      "found in argument 2",
+    );
+    await expect(executor.submit(() => new URL("file:///"))).rejects.toThrow("found in the result");
+  });
+
   test("close with drainMs finishes accepted calls and maps, and rejects new ones", async () => {
     const own = createExecutor({ threads });
     const items = Array.from({ length: 500 }, (_, index) => index);

@@ -1,0 +1,29 @@
+import { EventEmitter } from "eventemitter3";
+import { expect, test } from "vitest";
+import type { CallLane } from "../../src/calls/call-lane.ts";
+import { createCallLoop } from "../../src/calls/call-loop.ts";
+
+test.each([
+  [{}, [2]],
+  [{ timeoutMs: 1000 }, [1, 1]],
+  [{ signal: new AbortController().signal }, [1, 1]],
+])("after many short calls, two calls with the options %o form the batches %o", async (options, expected) => {
+  const sizes: number[] = [];
+  const lane: CallLane<object> = {
+    isSerialized: false,
+    slotCount: () => 2,
+    prepare: (fn) => fn,
+    forget: () => undefined,
+    run(batch) {
+      sizes.push(batch.length);
+      const answers = batch.map(() => ({ kind: "value", value: 0 }) as const);
+      return { end: Promise.resolve({ answers, ranMs: 0 }), abandon: () => undefined };
+    },
+  };
+  const loop = createCallLoop(lane, new EventEmitter());
+  const call = { code: {}, args: [], index: 0 };
+  for (let count = 0; count < 300; count += 1) await loop.start(call, {}).result;
+  sizes.length = 0;
+  await Promise.all([loop.start(call, options).result, loop.start(call, options).result]);
+  expect(sizes).toEqual(expected);
+});
