@@ -1,4 +1,4 @@
-import { messageOf, showValue } from "@tutti/stdx";
+import { copyBytes, messageOf, showValue } from "@tutti/stdx";
 import { CoordError } from "../coord-error.ts";
 import { specialPaths } from "../core/zookeeper-path.ts";
 import { errorCodes } from "../protocol/error-codes.ts";
@@ -318,7 +318,7 @@ export class ClientSession implements Session {
       const message = `${operation} ${path}: data of ${bytes.length} bytes exceeds the limit of ${this.#dataBytesMax}`;
       throw new CoordError("data-too-large", message, { path, operation });
     }
-    return bytes;
+    return bytes !== null && bytes === data && this.#wire.defersWrites ? copyBytes(bytes) : bytes;
   }
 
   async #do<K extends RequestType>(type: K, body: RequestBodies[K], options?: CallOptions): Promise<ResponseBodies[K]> {

@@ -25,14 +25,12 @@ export async function joinDirectory(directory: string, { unref, logger }: Resolv
   });
   member.keepProcess(!unref);
   let callCount = 0;
-  const count = (change: number): void => member.keepProcess((callCount += change) > 0);
-  const onCall = (call: Promise<unknown>): void => (
-    count(1),
-    void call.then(
-      () => count(-1),
-      () => count(-1),
-    )
-  );
+  const onSettled = (): void => member.keepProcess((callCount -= 1) > 0);
+  const onCall = (call: Promise<unknown>): void => {
+    callCount += 1;
+    member.keepProcess(true);
+    call.then(onSettled, onSettled);
+  };
   const finder = new HostFinder(folder, member.id);
   const leave = async (): Promise<void> => {
     // The claim of a member without a socket is free for others, so the thread must end first.

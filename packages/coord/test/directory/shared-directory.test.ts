@@ -47,7 +47,10 @@ test("a tree in a long path outlives its processes, and only its user has access
   chmodSync(directory, 0o777);
   const first = await join(directory);
   expect(first.timeoutMs).toBe(Number.POSITIVE_INFINITY);
-  await first.create("/kept", "value");
+  const reused = Buffer.from("value");
+  const calls = [first.exists("/"), first.create("/kept", reused)];
+  reused.fill(0);
+  await Promise.all(calls);
   await first.create("/mine", null, { mode: "ephemeral" });
   await first.close();
   expect(readdirSync(folderOf(directory), { recursive: true, encoding: "utf8" }).toSorted()).toEqual(["host", "log"]);
