@@ -66,6 +66,10 @@ export class OpenCalls {
     this.#client = parts.settings.clock.drawName();
   }
 
+  get hasProposals(): boolean {
+    return this.#proposals.size > 0;
+  }
+
   applied(entry: Entry, answer: Answer | "expired" | undefined): void {
     const open = answer === undefined ? undefined : this.#byRequest.get(entry);
     if (open !== undefined) open.answer = answer;

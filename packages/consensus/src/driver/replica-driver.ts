@@ -497,6 +497,8 @@ export class ReplicaDriver implements Replica {
   }
 
   close(): Promise<void> {
+    // The proposals of this turn still wait for their batch.
+    if (this.#isPerformDue && this.#calls.hasProposals) this.#perform();
     this.#closed ??= this.#closeOnce();
     return this.#closed;
   }

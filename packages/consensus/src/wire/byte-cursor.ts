@@ -119,8 +119,7 @@ export class ByteReader {
 
   /** Like `rest`, for the payload of an entry. */
   pooledRest(): Uint8Array {
-    const start = this.#take(this.left);
-    return pooledCopy(new Uint8Array(this.#bytes.buffer, this.#bytes.byteOffset + start, this.#offset - start));
+    return pooledCopy(this.#bytes.subarray(this.#take(this.left)));
   }
 
   end(): void {
