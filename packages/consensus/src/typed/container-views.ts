@@ -1,4 +1,4 @@
-import type { ArrayOverlay, KeyedOverlay } from "./overlays.ts";
+import { type ArrayOverlay, KeyedOverlay } from "./overlays.ts";
 
 // The objects that a command gets instead of the containers of the state. Each reads and writes through an overlay.
 
@@ -28,7 +28,9 @@ const objectTraps: ProxyHandler<ObjectTarget> = {
   ...plainData,
   get: ({ overlay, prototype }, key, view) => {
     const value = overlay.get(key);
-    return value !== undefined || prototype === null || overlay.has(key) ? value : Reflect.get(prototype, key, view);
+    if (value !== undefined || prototype === null || overlay.has(key)) return value;
+    if (key === "constructor") overlay.views.lend(prototype);
+    return overlay.views.lend(Reflect.get(prototype, key, view));
   },
   set: ({ overlay }, key, value) => (overlay.set(key, value), true),
   deleteProperty: ({ overlay }, key) => (overlay.delete(key), true),
@@ -58,12 +60,14 @@ function hasItem(overlay: ArrayOverlay, key: string | symbol): boolean {
 const arrayTraps: ProxyHandler<[ArrayOverlay]> = {
   ...plainData,
   get: ([overlay], key, view) => {
+    overlay.views.checkOpen();
     if (key === "length") return overlay.length;
     if (key === "shift") return () => overlay.shift();
     const index = indexOf(key);
-    return index < 0 ? Reflect.get(Array.prototype, key, view) : overlay.get(index);
+    return index < 0 ? overlay.views.lend(Reflect.get(Array.prototype, key, view)) : overlay.get(index);
   },
   set: ([overlay], key, value) => {
+    overlay.views.checkOpen();
     if (key === "length") overlay.length = value as number;
     else if (indexOf(key) >= 0) overlay.set(indexOf(key), value);
     else throw new TypeError(`the key of a replicated array must be an index, got ${String(key)}`);
@@ -166,6 +170,16 @@ function imitate({ prototype }: { readonly prototype: object }, builtIn: MapCons
 
 imitate(MapView, Map);
 imitate(SetView, Set);
+
+// A `break` or a destructuring ends a generator through `return`. The iterators of maps and sets can continue.
+for (const [owner, name] of [
+  [KeyedOverlay, "keys"],
+  [CollectionView, "values"],
+  [CollectionView, "entries"],
+] as const) {
+  const generate = Reflect.get(owner.prototype, name) as GeneratorFunction;
+  Object.defineProperty(generate.prototype, "return", { value: undefined });
+}
 
 // The built-in methods read the internal table of a set, which a view does not have.
 const setOperations = ["union", "intersection", "difference", "symmetricDifference"];

@@ -1,5 +1,6 @@
 import { copyBytes } from "@tutti/stdx";
 import { createArrayView, createObjectView, MapView, SetView } from "./container-views.ts";
+import { LentBuiltIns } from "./lent-built-ins.ts";
 import { ArrayOverlay, type Keyed, KeyedOverlay, type Overlay, type Views } from "./overlays.ts";
 import { type Fields, flatten, kindOf, setField, unflatten } from "./value-tokens.ts";
 
@@ -21,8 +22,41 @@ export class Draft implements Views {
   /** By the stored object and by its view. */
   readonly #parts = new Map<unknown, Part>();
   readonly #overlays: Overlay[] = [];
+  #lent: LentBuiltIns | undefined;
+  #isClosed = false;
+
+  /** Runs a command or query on a view of the state. */
+  run<Result>(state: unknown, use: (view: never) => Result): Result {
+    let result: Result;
+    let isBuiltInChanged: boolean;
+    try {
+      result = use(this.viewOf(state) as never);
+    } finally {
+      isBuiltInChanged = this.#lent?.restore() === true;
+    }
+    if (!isBuiltInChanged) return result;
+    const cause = "which an inherited key such as __proto__ or constructor returns; use a Map for arbitrary keys";
+    throw new TypeError(`a command or query must not change a built-in object, ${cause}`);
+  }
+
+  /** Revokes the views, because they would show later states, and lose their writes. */
+  close(): void {
+    this.#isClosed = true;
+  }
+
+  checkOpen(): void {
+    if (!this.#isClosed) return;
+    const remedy = "return plain data such as [...map.keys()], and keep no part of the state elsewhere";
+    throw new TypeError(`the command or query that got this part of the state has ended; ${remedy}`);
+  }
+
+  lend(inherited: unknown): unknown {
+    if (!isPrimitive(inherited)) (this.#lent ??= new LentBuiltIns()).add(inherited as object);
+    return inherited;
+  }
 
   viewOf(stored: unknown): unknown {
+    this.checkOpen();
     if (typeof stored !== "object" || stored === null) return stored;
     let part = this.#parts.get(stored);
     if (part === undefined) {

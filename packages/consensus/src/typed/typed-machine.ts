@@ -49,7 +49,12 @@ export class TypedMachine<State extends object> implements Machine {
 
   /** Runs a query, and discards its changes. */
   query<Result>(query: (state: State) => Result): Result {
-    return copyResult(query(new Draft().viewOf(this.#state) as State));
+    const draft = new Draft();
+    try {
+      return copyResult(draft.run(this.#state, query));
+    } finally {
+      draft.close();
+    }
   }
 
   /** The first transactions name the initial state, because a replica with another one would diverge silently. */
@@ -71,7 +76,7 @@ export class TypedMachine<State extends object> implements Machine {
     let answer: Uint8Array;
     let commit: () => void;
     try {
-      const result = command.call(this.#commands, draft.viewOf(this.#state) as State, ...args);
+      const result = draft.run(this.#state, (state: State) => command.call(this.#commands, state, ...args));
       if (isPromise(result)) rejectPromise(result);
       answer = result === undefined ? nothing : encodeValue(result);
       commit = draft.prepareCommit();
@@ -79,9 +84,11 @@ export class TypedMachine<State extends object> implements Machine {
       if (mayDiffer(thrown)) throw thrown;
       answer = Buffer.concat([Uint8Array.of(marks.failure), encodeValue(`${name} failed: ${textOf(thrown)}`)]);
       causes.set(answer, thrown);
+      draft.close();
       return answer;
     }
     commit();
+    draft.close();
     return answer;
   }
 

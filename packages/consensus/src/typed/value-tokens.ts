@@ -27,6 +27,14 @@ export function setField(fields: Fields, key: string, value: unknown): void {
   else Object.defineProperty(fields, key, { value, writable: true, enumerable: true, configurable: true });
 }
 
+const holesMax = 2 ** 20;
+
+/** Holes are stored as `undefined`, so one huge index would exhaust the memory of every replica. */
+export function checkHoles(count: number): void {
+  if (count <= holesMax) return;
+  throw new RangeError(`a replicated array must get at most ${holesMax} holes at once; use a Map for sparse indexes`);
+}
+
 /**
  * Flattens a value. Objects that it holds twice stay one object. `keep` may return a value that stands for an object,
  * function or symbol, and is not copied. Throws a `TypeError` for any other unsupported value.
@@ -55,7 +63,14 @@ export function flatten(root: unknown, keep?: (value: unknown) => unknown): Toke
     const kind = kindOf(container);
     if (kind === "Date" || kind === "Uint8Array" || kind === "Buffer") continue;
     const start = tokens.push(0);
-    if (kind === "Array" || kind === "Set") for (const item of container as unknown[]) tokens.push(tokenOf(item));
+    if (kind === "Array") {
+      const items = container as unknown[];
+      for (let index = 0, holeCount = 0; index < items.length; index += 1) {
+        const item = items[index];
+        if (item === undefined && !(index in items)) checkHoles((holeCount += 1));
+        tokens.push(tokenOf(item));
+      }
+    } else if (kind === "Set") for (const item of container as Set<unknown>) tokens.push(tokenOf(item));
     else if (kind === "Map")
       for (const [key, item] of container as Map<unknown, unknown>) tokens.push(tokenOf(key), tokenOf(item));
     else for (const key of Object.keys(container)) tokens.push(key, tokenOf((container as Fields)[key]));

@@ -32,6 +32,11 @@ const operations: readonly Operation[] = [
   ({ map }, value) => [map.has(value), map.get(value), [...map.values()], map instanceof Map],
   ({ map }) => map.clear(),
   ({ map }, value) => map.forEach((item, key) => item === value && map.delete(key)),
+  ({ map }) =>
+    [map.keys(), map.values(), map.entries()].map((iterator) => {
+      const [first] = iterator;
+      return [first, ...iterator];
+    }),
   ({ set }, value) => set.add(value).size,
   ({ set }, value) => set.delete(value),
   ({ set }, value) => [Reflect.get(set, "union").call(set, new Set([value])), [...set.entries()]],
@@ -42,6 +47,9 @@ const operations: readonly Operation[] = [
   ({ list }, value, index) => list.splice(index, 2, value),
   ({ list }, _, index) => (list.length = Math.min(index, list.length)),
   ({ list }, value) => [list.reverse().indexOf(value), list.concat(list), Object.keys(list), list.at(-1)],
+  ({ list }, value, index) => list.fill(value, index).copyWithin(0, index).length,
+  ({ list }) => list.sort((left, right) => (typeof left).localeCompare(typeof right)).toReversed(),
+  ({ list, fields }) => [list.constructor === Array, fields.constructor === Object],
   (state, value) => (state.list = state.list.filter((item) => item !== value)),
   (state) => (state.fields = { ...state.fields }),
   ({ fields }, value, index) => (fields[keyOf(index)] = value),

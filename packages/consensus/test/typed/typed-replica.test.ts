@@ -80,6 +80,46 @@ test("a value that cannot be replicated fails only its call", async () => {
   expect(() => defineMachine({ initial: {}, commands: { wait: async () => 1 } })).toThrow("must be a synchronous");
 });
 
+test.each(["__proto__", "constructor", "toString"])("the key %s cannot change a built-in object", async (key) => {
+  type Row = { tally?: number };
+  await using replica = await openAlone({
+    initial: { byName: {} as Record<string, Row>, list: [] as Row[] },
+    commands: {
+      byName: ({ byName }, name: string) => void ((byName[name] ??= {}).tally = 1),
+      byIndex: ({ list }, index: number) => void ((list[index] ??= {}).tally = 1),
+    },
+  });
+  await expect(replica.commands.byName(key)).rejects.toThrow("must not change a built-in object");
+  await expect(replica.commands.byIndex(key as never)).rejects.toThrow("must not change a built-in object");
+  for (const empty of [{}, []]) expect(Reflect.get(empty, key)).not.toHaveProperty("tally");
+});
+
+test("a huge index or length fails only its call", async () => {
+  await using replica = await openAlone({
+    initial: { list: [] as number[] },
+    commands: {
+      put: ({ list }, index: number) => void (list[index] = 1),
+      grow: ({ list }, length: number) => void (list.length = length),
+      replace: (state, length: number) => void (state.list = Object.assign([], { length })),
+    },
+  });
+  for (const call of Object.values(replica.commands)) {
+    await expect(call(2 ** 21)).rejects.toThrow(/proposal-rejected.*at most 1048576 holes/);
+    await call(3);
+  }
+});
+
+test("a view that outlives its command or query throws, instead of showing a later state", async () => {
+  let kept: number[] = [];
+  await using replica = await openAlone({
+    initial: { list: [1], map: new Map([[1, 1]]) },
+    commands: { keep: ({ list }) => void (kept = list) },
+  });
+  await replica.commands.keep();
+  const keys = await replica.read(({ map }) => map.keys());
+  for (const use of [() => kept[0], () => (kept[0] = 2), () => [...keys]]) expect(use).toThrow("has ended");
+});
+
 const recurse = (): number => 1 + recurse();
 
 test.each([
