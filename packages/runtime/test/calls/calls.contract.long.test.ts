@@ -60,7 +60,7 @@ describe.each([
     const pages: Promise<number>[] = [];
     for (; query.page < 3; query.page += 1) pages.push(executor.submit((one) => one.page, query));
     for (; query.page < 5; query.page += 1)
-      pages.push(executor.submit((one, more) => one.page + more, query, Promise.resolve(0)));
+      pages.push(executor.submit((one: typeof query, more: number) => one.page + more, query, Promise.resolve(0)));
     expect(await Promise.all(pages)).toEqual([0, 1, 2, 3, 4]);
     const same = Array.from({ length: 40 }, () => query);
     expect(await executor.map(same, (one) => (one.page += 1))).toEqual(same.map(() => 6));

@@ -22,7 +22,8 @@ export const creatingMethodNames: ReadonlySet<string> = namesOf(`
 /** Functions and classes that always return a new object, if they are built in. */
 export const creatingNames: ReadonlySet<string> = namesOf(`
   ${[...creatingMethodNames].join(" ")} toArray keys values entries from of fromEntries
-  create parse alloc structuredClone createHash createHmac Array Map Set WeakMap WeakSet Date URL URLSearchParams Error`);
+  create parse alloc structuredClone createHash createHmac Array Map Set WeakMap WeakSet Date URL URLSearchParams Error
+  TextEncoder TextDecoder Collator NumberFormat DateTimeFormat`);
 
 /** Methods that change only their receiver, and return it. */
 export const chainingNames: ReadonlySet<string> = namesOf("sort reverse fill copyWithin add set update");
@@ -40,7 +41,7 @@ const readingNames: ReadonlySet<string> = namesOf(`
   toString valueOf toJSON toFixed toPrecision toExponential toLowerCase toUpperCase toISOString toUTCString toDateString toTimeString
   hasOwn hasOwnProperty is isArray isView isBuffer isFrozen isNaN isFinite isInteger isSafeInteger parseInt parseFloat
   getOwnPropertyNames getPrototypeOf ownKeys fromCharCode fromCodePoint raw now UTC asIntN asUintN byteLength canParse getAll
-  String Number Boolean BigInt Symbol RegExp TypeError RangeError DataView TextEncoder TextDecoder Collator NumberFormat DateTimeFormat
+  String Number Boolean BigInt Symbol RegExp TypeError RangeError DataView
   encodeURI encodeURIComponent decodeURI decodeURIComponent atob btoa encode decode format digest hash randomUUID
   ok assert equal strictEqual deepStrictEqual
   isDeepStrictEqual inspect basename dirname extname resolve all log info warn error debug`);

@@ -29,6 +29,7 @@ const builtinReaders = [
   "function (r) { let n = 0; for (const x of r) n += x; return n; }",
   "(r) => String(r.id) + JSON.stringify(r) + r.name.trim().split(' ').map(Number).join() + new Date(r.at).getUTCDay()",
   "(r) => [[...r.items].sort(), r.items.slice().sort((a, b) => a.n - b.n), Object.keys(r).reverse(), new Set(r.items).size]",
+  "(r) => new TextDecoder().decode(new TextEncoder().encode(r.name)) + new Intl.NumberFormat().format(r.n)",
   "(r) => r.name.split(' ').slice(1).sort()",
   "(r) => { const all = [], copy = { ...r }; copy.n = 1; all.push(copy); return Object.assign({}, all); }",
   "(r) => r.items.reduce((seen, x) => { seen[x] = true; return seen; }, {})",
