@@ -46,6 +46,9 @@ test("every function that takes options reports an unknown one once", async () =
     ...callsOf("ClusterExecutor", cluster),
     ...callsOf("ClusterDriver", driver),
     ...callsOf("detachedAs", driver.detachedAs("name")),
+    "Executor.close": (unknown) => createInProcessExecutor().close(unknown),
+    "ClusterExecutor.close": async (unknown) => (await startClusterExecutor({ workersMin: 0 })).close(unknown),
+    "ClusterDriver.close": async (unknown) => (await connectCluster(coord, { slotsMin: 0 })).close(unknown),
     "Submitter.map": (unknown) => executor.withOptions({}).map([1], (item) => item, unknown),
     "Submitter.withOptions": (unknown) => executor.withOptions({}).withOptions(unknown).withOptions({}),
     "ClusterDriver.attach": (unknown) => driver.attach("j1", unknown).catch(ignore),
@@ -79,8 +82,9 @@ test("every function that takes options reports an unknown one once", async () =
     "startMaster, speculation": async (unknown) => (await startMaster({ coord, speculation: unknown })).close(),
     startWorker: async (unknown) => (await startWorker({ coord, slotCount: 1, ...unknown })).close(),
   };
+  const internal = ["Executor", "ClusterExecutor", "ClusterDriver"].map((owner) => `${owner}.earlierResult`);
   // An executor builds on these two and passes on options that it has checked under its own name.
-  expect(await uncheckedOptions("runtime", calls, ["createHostedDriver", "HostedDriver.run"])).toEqual([]);
+  expect(await uncheckedOptions("runtime", calls, ["createHostedDriver", "HostedDriver.run", ...internal])).toEqual([]);
 });
 
 test("the names of piscina get a hint", async () => {
