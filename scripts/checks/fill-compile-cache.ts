@@ -4,5 +4,5 @@ import { globSync } from "node:fs";
 
 const root = new URL("../../", import.meta.url);
 /** These run when they are loaded, or have no code. */
-const exclude = ["**/main.ts", "**/{spark,thread}-worker.ts", "**/*.d.ts"];
+const exclude = ["**/main.ts", "**/{spark,thread}-worker.ts", "**/host-thread.ts", "**/*.d.ts"];
 for (const file of globSync("packages/*/src/**/*.ts", { cwd: root, exclude })) await import(new URL(file, root).href);
