@@ -1,4 +1,5 @@
 // Streams from and into the tables of a catalog.
+import { warnOnce } from "@tutti/stdx";
 import { checkTexts } from "../frame/frame-arguments.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
@@ -18,7 +19,7 @@ import { assignmentOf } from "../warehouse/insert.ts";
 import { isDelta } from "../warehouse/read-table.ts";
 import { readerOfTable } from "../warehouse/table-formats.ts";
 import { warehouseOf } from "../warehouse/warehouse-runner.ts";
-import type { CommandJob } from "../warehouse/warehouse.ts";
+import type { CommandJob, Warehouse } from "../warehouse/warehouse.ts";
 import { currentTable, writeTableRows, type TableChange } from "../warehouse/write-table.ts";
 import { sourceDescriptions } from "./descriptions.ts";
 import { fileLocation } from "./file-location.ts";
@@ -73,10 +74,39 @@ export async function planOfTableStream(session: FrameSession, name: string, sco
         }),
       );
     return leafOf(
-      perQuery(() => fileSource({ path: job.warehouse.resolve(table.location), read, isTable: true })),
+      perQuery(() => directorySource(job.warehouse, { key, table }, read)),
       key,
     );
   });
+}
+
+/** Reads the directory that a table has now. An idle query warns if the table has got another one. */
+function directorySource(
+  warehouse: Warehouse,
+  { key, table }: Target,
+  read: FileReading["read"],
+): StreamSource<number> {
+  const path = warehouse.resolve(table.location);
+  const source = fileSource({ path, read, isTable: true });
+  const hasMoved = (): Promise<boolean> =>
+    warehouse.transact(
+      async ({ keys }) =>
+        keys(({ location }, one) => one === key && location !== undefined && warehouse.resolve(location) !== path)
+          .length > 0,
+      QueryScope.root(),
+    );
+  return {
+    ...source,
+    async latest(after) {
+      const end = await source.latest(after);
+      if (end === undefined && (await hasMoved()))
+        warnOnce(
+          "TUTTI_OPERATION",
+          `the table ${key} has got another LOCATION, but its stream still reads ${path}; to read the new rows, stop the query, call table() again, and start it with the same checkpoint`,
+        );
+      return end;
+    },
+  };
 }
 
 const checkTarget: OptionChecker<TableStreamTarget> = optionChecker<TableStreamTarget>(
