@@ -1,8 +1,11 @@
-import { isMainThread } from "node:worker_threads";
+import { workerData } from "node:worker_threads";
 import { throwIfAborted } from "../../base/aborted.ts";
 import { askService, type ServiceRetries } from "../http/ask-service.ts";
 import { bodyOf, type HttpAnswer, type HttpStream } from "../http/http-client.ts";
 import { unreachable } from "../unreachable.ts";
+
+/** True on the threads of an executor, which have this key. A program may also run its driver on a thread. */
+const isTaskThread = Object.hasOwn(Object(workerData) as object, "tutti:thread");
 
 export interface StoreRequest {
   readonly method?: "GET" | "HEAD" | "PUT" | "POST" | "DELETE";
@@ -63,8 +66,8 @@ async function openRetrying(request: StoreRequest, exchange: Exchange, hasLogin:
   return await askService({
     ...exchange,
     signal,
-    // Threads run tasks, whose driver has listed the files or prepared the output.
-    hasResponded: !isMainThread,
+    // The driver of a task has listed the files or prepared the output.
+    hasResponded: isTaskThread,
     isStreamed: headers?.["range"] !== undefined,
     // The outcome of a change must be known.
     send: () => exchange.send(hasLogin, isChange ? undefined : signal),
