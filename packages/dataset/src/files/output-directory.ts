@@ -1,3 +1,4 @@
+import path from "node:path";
 import type { TaskContext } from "@tutti/runtime";
 import type { QueryScope } from "../base/query-scope.ts";
 import { reportingAbort, throwIfAborted } from "../base/aborted.ts";
@@ -6,6 +7,8 @@ import { checkOutput } from "./find-table.ts";
 import { withPatience } from "./http/ask-service.ts";
 import { entryName, locate, type Location } from "./location.ts";
 import type { OutputCommitter, OutputPart } from "./commits/output-committer.ts";
+import { finishLogged } from "./commits/log/find-logged.ts";
+import { partitionsUpFrom } from "./paths/partition-name.ts";
 import { cleanUp } from "./publish/clean-up.ts";
 import { openWriter } from "./read-file.ts";
 import type { SaveMode } from "./save-mode.ts";
@@ -57,6 +60,9 @@ export async function writeDirectory<W extends { readonly parts: readonly Output
   const place = typeof output === "string" ? locate(output, signal) : output;
   const pending = await reportingAbort(async () => {
     await checkOutput(place, mode);
+    // The commits of the output itself are replaced with it.
+    if (mode === "overwrite" && partitionsUpFrom(place.path).length > 0)
+      await finishLogged(place.nameOf(path.dirname(place.path)), signal);
     return await place.outputs.prepare(place.path, mode, signal);
   }, signal);
   if (pending === undefined) return undefined;

@@ -1,6 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { inParallel } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
+import { finishLogged } from "../files/commits/log/find-logged.ts";
 import { absoluteName, findPartitions, isWithin, relativeName, statusOf } from "../files/directory-tree.ts";
 import type { FileStep } from "../files/commits/log/file-steps.ts";
 import { stepsOfWrite } from "../files/commits/log/staged-output.ts";
@@ -258,6 +259,7 @@ async function truncate(job: Altering, table: StoredTable, spec: PartitionSpec):
   const directories = (table.partitionBy.length === 0 ? [""] : found).map(directoryOf);
   await inParallel(directories, (directory) => warehouse.checkWritable(directory));
   checkNoTablesBelow(warehouse, catalog, { key, directories });
+  await finishLogged(directoryOf(""), job.signal);
   catalog.addSteps(
     await stepsOfWrite(
       { partitions: new Map(), lastSteps: directories.map((name) => ["makeDirectory", name]) },

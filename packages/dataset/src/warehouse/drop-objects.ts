@@ -1,5 +1,6 @@
 import { inParallel, warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
+import { finishLogged } from "../files/commits/log/find-logged.ts";
 import { isWithin, treeOf, type DirectoryTree } from "../files/directory-tree.ts";
 import { removalOf, stagingName } from "../files/commits/log/file-steps.ts";
 import type { CommandOf } from "../plan/parse/commands/command-tree.ts";
@@ -34,6 +35,7 @@ export async function ownedFiles(
     for (const location of [other.location, ...Object.values(other.partitions)])
       if (location !== null && isWithin(warehouse.resolve(location), root)) others.push(warehouse.resolve(location));
   }
+  if (keepsStaging && directories.length > 0) await finishLogged(root, undefined);
   const trees = await inParallel(directories, async (directory) => {
     await warehouse.checkWritable(directory);
     return await treeOf(directory, (inner) => !keepsStaging || !inner.endsWith(stagingName));

@@ -5,6 +5,7 @@ import { DatasetError } from "../base/dataset-error.ts";
 import type { TableReads } from "../base/table-reads.ts";
 import { findPartitions } from "../files/directory-tree.ts";
 import type { FileStep } from "../files/commits/log/file-steps.ts";
+import { finishLogged } from "../files/commits/log/find-logged.ts";
 import { commitStaged, stepsOfWrite, type StagedOutput } from "../files/commits/log/staged-output.ts";
 import { entryName } from "../files/location.ts";
 import type { OutputCommitter } from "../files/commits/output-committer.ts";
@@ -115,6 +116,7 @@ async function withFiles(
   const spellingsOf = registeredAs(table);
   const nameOf = (partition: string): string => spellingsOf(partition)[0] ?? partition;
   const directoryOf = (partition: string): string => directoryOfPartition(warehouse, table, partition);
+  if (scope !== "append") await finishLogged(directoryOf(""), signal);
   const written = isStatic ? [partitionNameOf(table, staticValues)] : [...staged.partitions.keys()];
   const replaced = new Set(
     scope === "append" ? [] : written.flatMap((partition) => [nameOf(partition), ...spellingsOf(partition)]),

@@ -24,7 +24,7 @@ type Lister = Pick<FileAccess, "list">;
 export function identifyWrites(files: Lister, names: readonly string[]): Promise<readonly (string | undefined)[]> {
   const known = new Map<string, Promise<string>>();
   return inParallel(names, async (name) => {
-    if (!/^part(-\d+){1,2}(\.|$)/.test(path.basename(name))) return undefined;
+    if (!isReusableName(name)) return undefined;
     for (const output of outputsOf(name)) {
       // Old markers stay in a bucket that denies their removal.
       if (!known.has(output))
@@ -37,6 +37,11 @@ export function identifyWrites(files: Lister, names: readonly string[]): Promise
     }
     return undefined;
   });
+}
+
+/** True for a name such as `part-00000.json`, which only a write that creates or replaces its output gives. */
+export function isReusableName(name: string): boolean {
+  return /^part(-\d+){1,2}(\.|$)/.test(path.basename(name));
 }
 
 /** Returns the id in the name of a file that was added to an existing output. undefined: the name has none. */

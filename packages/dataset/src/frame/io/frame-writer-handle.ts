@@ -7,6 +7,7 @@ import { routeWarnings } from "../../base/context-warnings.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { optionChecker, type OptionChecker } from "../../base/option-checker.ts";
 import { shorten } from "../../base/shorten.ts";
+import { finishLogged } from "../../files/commits/log/find-logged.ts";
 import { replacePartitions } from "../../files/commits/log/replace-partitions.ts";
 import type { SaveMode } from "../../files/save-mode.ts";
 import { streamOfFile } from "../../files/spool.ts";
@@ -279,6 +280,7 @@ async function writeFrame(
     }
     const engine = await session.host.engine();
     const isDynamic = replacesPartitions && partitionOverwriteMode === "dynamic" && session.host.isOnSpark !== true;
+    if (isDynamic) await reportingAbort(() => finishLogged(directory, signal), signal);
     const target = {
       directory,
       mode: state.mode,

@@ -19,7 +19,9 @@ export async function afterSteps(
     steps.filter((step) => step[0] === "move"),
     async ([, from, to]) => {
       const staged = await statusOf(from);
-      return { to, names: (staged ?? (await statusOf(to)))?.bytes === 0 ? [] : [staged === undefined ? to : from] };
+      // A file that is in neither place has been replaced by a later write.
+      const bytes = (staged ?? (await statusOf(to)))?.bytes ?? 0;
+      return { to, names: bytes === 0 ? [] : [staged === undefined ? to : from] };
     },
   );
   return directories.map((directory, index) => {

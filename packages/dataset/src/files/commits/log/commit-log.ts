@@ -1,5 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { createBackoff } from "@tutti/stdx";
+import { createBackoff, inParallel } from "@tutti/stdx";
 import { isDeepStrictEqual } from "node:util";
 import { randomUUID } from "node:crypto";
 import type { QueryScope } from "../../../base/query-scope.ts";
@@ -8,7 +8,8 @@ import { throwIfAborted } from "../../../base/aborted.ts";
 import { DatasetError, hasFlag } from "../../../base/dataset-error.ts";
 import { absoluteName, relativeName, removeName } from "../../directory-tree.ts";
 import { mapNames, movesOnlyStaged, type FileStep } from "./file-steps.ts";
-import { checkFeasible, runSteps } from "./run-steps.ts";
+import { remainingSteps } from "./remaining-steps.ts";
+import { checkFeasible, checkLocalAccess, runSteps } from "./run-steps.ts";
 import { NumberedVersions } from "./numbered-versions.ts";
 
 /** The files of a commit that may not be in their places yet. */
@@ -47,7 +48,7 @@ export interface CommitLogOptions {
 }
 
 /** Time that a commit's own process gets to finish it, before another one helps. */
-const patienceMs = 300;
+export const patienceMs = 300;
 const conflictRetries = { timeoutMs: 120_000, firstDelayMs: 2, delayMsMax: 250 };
 
 /**
@@ -96,7 +97,7 @@ export class CommitLog<Entry> {
         const failure = await this.#help(commit, signal);
         if (failure === undefined) continue;
         failures.set(commit, failure);
-        for (const step of this.#stepsOf(commit)) unfinished.push(step);
+        for (const step of await remainingSteps(this.#stepsOf(commit))) unfinished.push(step);
       }
       return select((entries) => entries.find(([one]) => one === key)?.[1]);
     };
@@ -179,7 +180,12 @@ export class CommitLog<Entry> {
     const isReadable = movesOnlyStaged(steps);
     try {
       await checkSteps(steps);
-      await this.#finish(commit, steps);
+      await checkLocalAccess(steps);
+      const remaining = new Set(await remainingSteps(steps));
+      // Superseded files go first, so that no other process moves them.
+      const superseded = steps.filter((step) => step[0] === "move" && !remaining.has(step));
+      await inParallel(superseded, ([, from]) => removeName(from));
+      await this.#finish(commit, [...remaining]);
       return undefined;
     } catch (cause) {
       if (!isReadable && (await this.#endsWithin(commit, 20 * patienceMs, signal))) return undefined;

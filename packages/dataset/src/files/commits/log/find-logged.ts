@@ -1,4 +1,4 @@
-// The side of commit logs for readers of directories. It applies on every store.
+// The side of commit logs for those who know only a directory. It applies on every store.
 import path from "node:path";
 import { inParallel } from "@tutti/stdx";
 import { DatasetError } from "../../../base/dataset-error.ts";
@@ -10,8 +10,9 @@ import { partitionsUpFrom } from "../../paths/partition-name.ts";
 import type { ListedDirectories, Reader, UnfinishedCommit } from "../commit-protocol.ts";
 import { listIfAllowed } from "../list-if-allowed.ts";
 import { movesOnlyStaged, stagingName, type FileStep } from "./file-steps.ts";
+import { finishNotice } from "./finish-notice.ts";
 import { commitLogName, settleOutput } from "./replace-partitions.ts";
-import { isNotice, readNotice } from "./step-notices.ts";
+import { isNotice } from "./step-notices.ts";
 
 /** Finds the dynamic overwrites and the commits of warehouses that change the listed directories. */
 export async function findLogged(
@@ -25,10 +26,39 @@ export async function findLogged(
       return [directory, ...partitionsUpFrom(path.resolve(directory)).map((name) => path.dirname(name))];
     return inner.some(({ name }) => name === commitLogName || name === stagingName) ? [directory] : [];
   });
-  return (await inParallel(new Set([...outputs, ...above]), (output) => commitsOf(output, reader))).flat();
+  const commits = await inParallel(new Set([...outputs, ...above]), (output) => settleCommits(output, reader));
+  return await inParallel(commits.flat(), (commit) => effectOf(commit, reader.signal));
 }
 
-async function commitsOf(output: string, { files, nameOf, signal }: Reader): Promise<readonly UnfinishedCommit[]> {
+/**
+ * Finishes the interrupted commits of a directory, and of the outputs of which it is a partition. A write calls it before it removes
+ * files there. Otherwise the rest of such a commit would later mix with that write.
+ */
+export async function finishLogged(directory: string, signal: AbortSignal | undefined): Promise<void> {
+  const place = locate(absoluteName(directory), signal);
+  const outputs = [place.path, ...partitionsUpFrom(place.path).map((name) => path.dirname(name))];
+  const commits = await inParallel(outputs, (output) => settleCommits(output, { ...place, signal }));
+  const stuck = commits.flat().find(({ steps }) => steps.length > 0);
+  if (stuck === undefined) return;
+  const remedy = isNotice(stuck.id ?? "") ? "query its table in the warehouse" : "read it";
+  throw new DatasetError(
+    "write-failed",
+    `${stuck.root} has an unfinished commit that this write cannot finish, so nothing was written; ${remedy} from a process that may write there, and try again`,
+    { isConflict: true },
+  );
+}
+
+interface SettledCommit {
+  readonly root: string;
+  readonly id: string | undefined;
+  /** Empty, unless this process cannot finish the commit. */
+  readonly steps: readonly FileStep[];
+}
+
+async function settleCommits(
+  output: string,
+  { files, nameOf, signal }: Omit<Reader, "reach">,
+): Promise<readonly SettledCommit[]> {
   const [log, staged] = await Promise.all([
     listIfAllowed(files, joinPath(output, commitLogName)),
     listIfAllowed(files, joinPath(output, stagingName)),
@@ -36,17 +66,16 @@ async function commitsOf(output: string, { files, nameOf, signal }: Reader): Pro
   const notices = staged.map(({ name }) => `${stagingName}/${name}`).filter(isNotice);
   if (log.length + notices.length === 0) return [];
   const root = absoluteName(nameOf(output));
-  const commits = await inParallel(notices, async (name) => {
-    return await effectOf(root, { id: name, steps: await readNotice(entryName(root, name), signal) }, signal);
+  const commits = await inParallel(notices, async (id) => {
+    return { root, id, steps: await finishNotice(entryName(root, id), { root, signal }) };
   });
   // The id of the last overwrite is a state even after its end, so a reader notices a whole commit during its listing.
-  return log.length === 0 ? commits : [...commits, await effectOf(root, await settleOutput(root, signal), signal)];
+  return log.length === 0 ? commits : [...commits, { root, ...(await settleOutput(root, signal)) }];
 }
 
 /** No old file goes before all new ones have come. So until then the old rows are whole, and after that the new ones. */
 async function effectOf(
-  root: string,
-  { id, steps = [] }: { readonly id: string | undefined; readonly steps: readonly FileStep[] | undefined },
+  { root, id, steps }: SettledCommit,
   signal: AbortSignal | undefined,
 ): Promise<UnfinishedCommit> {
   const moves = steps.filter((step) => step[0] === "move");

@@ -6,8 +6,9 @@ import type { OutputCommitter } from "../output-committer.ts";
 import { ancestorsOf } from "../../paths/listing.ts";
 import { existingSpelling } from "../../paths/partition-name.ts";
 import { CommitLog } from "./commit-log.ts";
-import { absoluteName, dataFilesIn, findPartitions, isWithin, realName } from "../../directory-tree.ts";
-import { directoriesOf, type FileStep } from "./file-steps.ts";
+import { absoluteName, dataFilesIn, findPartitions } from "../../directory-tree.ts";
+import type { FileStep } from "./file-steps.ts";
+import { checkWithin } from "./run-steps.ts";
 import { commitStaged, stepsOfWrite } from "./staged-output.ts";
 
 /** The hidden directory of an output in which dynamic overwrites keep their log. */
@@ -15,17 +16,11 @@ export const commitLogName = "_tutti_commits";
 const key = "the output";
 
 function logOf(root: string): CommitLog<string> {
-  // Readers finish the steps, and the directory may come from anywhere.
-  const checkSteps = async (steps: readonly FileStep[]): Promise<void> => {
-    const real = await realName(root);
-    for (const directory of directoriesOf(steps))
-      if (!isWithin(await realName(directory), real))
-        throw new DatasetError(
-          "write-failed",
-          `${directory} is outside of the output ${root}, or is a link that leads there`,
-        );
-  };
-  return new CommitLog({ root, directory: entryName(root, commitLogName), checkSteps });
+  return new CommitLog({
+    root,
+    directory: entryName(root, commitLogName),
+    checkSteps: (steps) => checkWithin(root, steps),
+  });
 }
 
 /** Finishes an interrupted dynamic overwrite of an absolute name. Returns the id of the last one, and its steps if it cannot be finished. */

@@ -1,15 +1,17 @@
 import path from "node:path";
 import { randomUUID } from "node:crypto";
 import { inParallel } from "@tutti/stdx";
+import { DatasetError } from "../../../base/dataset-error.ts";
 import { copyFile } from "../../copy-file.ts";
+import { localFiles } from "../../local-files.ts";
 import { entryName, isRemote, locate } from "../../location.ts";
 import { joinPath } from "../../paths/join-path.ts";
 import { checkSpellings } from "../../publish/check-spellings.ts";
 import { cleanUp } from "../../publish/clean-up.ts";
 import { checkAccess, mark } from "../../publish/publish-steps.ts";
 import { syncDirectory } from "../../sync-files.ts";
-import { removeName, statusOf } from "../../directory-tree.ts";
-import { stagingName, type FileStep } from "./file-steps.ts";
+import { isWithin, realName, removeName, statusOf } from "../../directory-tree.ts";
+import { directoriesOf, stagingName, type FileStep } from "./file-steps.ts";
 import { isNoticeRemoval, writeNotice } from "./step-notices.ts";
 
 /** Throws before a commit if its steps would fail or would merge partitions. Readers cannot pass a commit that nobody can finish. */
@@ -32,6 +34,27 @@ export async function checkFeasible(steps: readonly FileStep[]): Promise<void> {
     await checkAccess(files, [...added, ...missing.flat()], "add");
     await checkSpellings(files, [...directories, ...[...added, ...removed].map((name) => path.dirname(name))]);
   }
+}
+
+/** Throws if steps leave an output. Readers finish the steps that they find there, and the directory may come from anywhere. */
+export async function checkWithin(root: string, steps: readonly FileStep[]): Promise<void> {
+  const real = await realName(root);
+  for (const directory of directoriesOf(steps))
+    if (!isWithin(await realName(directory), real))
+      throw new DatasetError(
+        "write-failed",
+        `${directory} is outside of the output ${root}, or is a link that leads there`,
+      );
+}
+
+/** Throws if this process may not move or remove the local files that remain. A denied change would be retried for seconds. */
+export async function checkLocalAccess(steps: readonly FileStep[]): Promise<void> {
+  const lists = await inParallel(steps, async ([action, ...names]) =>
+    (action === "move" || action === "remove") && !names.some(isRemote) && (await statusOf(names[0])) !== undefined
+      ? names
+      : [],
+  );
+  await checkAccess(localFiles, lists.flat(), "add");
 }
 
 /** Steps between two questions whether another process has finished the commit. */

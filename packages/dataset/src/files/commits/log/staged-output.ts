@@ -4,6 +4,7 @@ import { inParallel } from "@tutti/stdx";
 import { hasFlag } from "../../../base/dataset-error.ts";
 import { entryName, locate } from "../../location.ts";
 import type { OutputCommitter, PendingOutput } from "../output-committer.ts";
+import { checkNotSwapped } from "../rename/find-renames.ts";
 import { uniqueName } from "../../part-names.ts";
 import { isHidden } from "../../paths/select-files.ts";
 import { stagedPlaces, successName, syncFiles } from "../../publish/publish-steps.ts";
@@ -67,6 +68,8 @@ export function commitStaged(
   };
   return {
     async prepare(_output, _mode, signal) {
+      const place = locate(output, signal);
+      await checkNotSwapped(place, [place.path]);
       for (const { name } of await entriesOf(parent, signal))
         if (Date.now() - Number.parseInt(name, 10) > stagedMsMax && (await isSettled()))
           await removeName(entryName(parent, name));
@@ -84,7 +87,21 @@ export async function stepsOfWrite(
     directoryOf,
   }: { readonly replaced: Iterable<string>; readonly directoryOf: (partition: string) => string },
 ): Promise<readonly FileStep[]> {
-  const trees = await inParallel(new Set(replaced), (directory) =>
+  const emptied = new Set(replaced);
+  const kept = Array.from(partitions.keys(), directoryOf).filter((directory) => !emptied.has(directory));
+  await inParallel(
+    Map.groupBy(
+      kept.map((directory) => locate(directory)),
+      ({ files }) => files,
+    ).values(),
+    async (places) =>
+      places[0] &&
+      (await checkNotSwapped(
+        places[0],
+        places.map((place) => place.path),
+      )),
+  );
+  const trees = await inParallel(emptied, (directory) =>
     treeOf(directory, (inner) => !isHidden({ name: path.basename(inner), kind: "directory" })),
   );
   const moves = [...partitions].flatMap(([partition, files]) =>

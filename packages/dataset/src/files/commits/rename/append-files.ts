@@ -8,6 +8,7 @@ import { joinPath } from "../../paths/join-path.ts";
 import { childOf } from "../../paths/listing.ts";
 import { existingSpelling } from "../../paths/partition-name.ts";
 import { appendIdOf, appendMarkerPrefix } from "../write-markers.ts";
+import { checkNotSwapped } from "./find-renames.ts";
 import { cleanUp } from "../../publish/clean-up.ts";
 import {
   directoriesTo,
@@ -40,6 +41,7 @@ export async function appendFiles(files: FileAccess, append: Append, { changes }
   const staging = hiddenName(output, id);
   await files.makeDirectory(output);
   const { places, created } = await placesIn(files, append);
+  await checkNotSwapped({ files, nameOf: String }, created);
   const names = places.map(({ to }) => to);
   const directories = directoriesTo(output, names);
   // The rename of a single file is atomic by itself.

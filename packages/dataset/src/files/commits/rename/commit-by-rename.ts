@@ -8,8 +8,9 @@ import { isAttemptName } from "../../attempt-name.ts";
 import type { FileAccess } from "../../file-access.ts";
 import { localFiles } from "../../local-files.ts";
 import type { CommitProtocol } from "../commit-protocol.ts";
-import { findAppends, findSwaps, oldSuffix } from "./find-renames.ts";
+import { checkNotSwapped, findAppends, findSwaps, oldSuffix } from "./find-renames.ts";
 import { joinPath } from "../../paths/join-path.ts";
+import { partitionsUpFrom } from "../../paths/partition-name.ts";
 import { appendFiles } from "./append-files.ts";
 import { cleanUp } from "../../publish/clean-up.ts";
 import {
@@ -32,6 +33,9 @@ export function commitByRename(files: FileAccess): CommitProtocol {
     findUnfinished: async (listed, reader) => [await findAppends(listed, reader), ...(await findSwaps(listed, reader))],
     async prepare(output, mode, signal) {
       const abortable = files.withSignal?.(signal) ?? files;
+      // A write in another mode than append has all rows of its output, but not those of the other partitions.
+      const kept = mode === "append" ? [output] : partitionsUpFrom(output).map((name) => path.dirname(name));
+      await checkNotSwapped({ files: abortable, nameOf: String }, kept);
       const exists = (await abortable.look(output)) !== undefined;
       if (exists && mode === "ignore") return undefined;
       if (exists && mode === "errorIfExists") throw outputExists(output);

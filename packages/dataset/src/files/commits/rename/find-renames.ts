@@ -1,5 +1,6 @@
-// The side of commits by rename for readers.
+// The side of commits by rename for readers, and for writers that keep the old rows.
 import path from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
 import { inParallel } from "@tutti/stdx";
 import { DatasetError } from "../../../base/dataset-error.ts";
 import { joinPath } from "../../paths/join-path.ts";
@@ -26,6 +27,31 @@ export async function findAppends({ entries }: ListedDirectories, { files }: Rea
   return { surplus: appended.filter((name) => ids.has(appendIdOf(name) ?? "")) };
 }
 
+/** Time that a running overwrite gets for its second rename. */
+const patienceMs = 300;
+
+/** Throws if one of some directories is missing because its overwrite was interrupted. Creating it would hide that its rows are gone. */
+export async function checkNotSwapped(
+  place: Pick<Reader, "files" | "nameOf">,
+  directories: Iterable<string>,
+): Promise<void> {
+  if (place.files.hasAtomicWrites === true) return;
+  const names = [...directories];
+  for (let before: string | undefined; ; await delay(patienceMs)) {
+    const statuses = await inParallel(names, (name) => place.files.look(name));
+    const missing = names.filter((_, index) => statuses[index] === undefined);
+    const listed = { entries: new Map(), above: [], missing };
+    const [swap] = await findSwaps(listed, { ...place, reach: "table", signal: undefined });
+    if (swap?.failure === undefined) return;
+    if (swap.state === before)
+      throw new DatasetError(
+        "write-failed",
+        `nothing was written: ${swap.failure.plainMessage}; to start without rows, remove both`,
+      );
+    before = swap.state;
+  }
+}
+
 /** Finds the outputs that the reader misses because an overwrite is between its two renames. */
 export async function findSwaps(
   { entries, missing }: ListedDirectories,
@@ -47,7 +73,7 @@ export async function findSwaps(
         .some((name) => name === output || (reach !== "table" && path.matchesGlob(output, name)));
       if (!isNamed && (reach !== "partitions" || parsePartitionName(output) === undefined)) return [];
       const [what, from, to] = [output, old, pending].map((name) => nameOf(joinPath(parent, name)));
-      const remedy = `write it again, or rename to its name either ${from}, which has the old rows, or ${to}, which has the new ones`;
+      const remedy = `write it again with the mode "overwrite", or rename to its name either ${from}, which has the old rows, or ${to}, which has the new ones`;
       const code = isNamed ? "not-found" : "unreadable";
       return [
         {
