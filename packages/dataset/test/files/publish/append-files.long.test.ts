@@ -110,3 +110,17 @@ test("appends that all find no output keep their rows", async () => {
   );
   expect(await tutti.read.parquet(output).count()).toBe(24);
 });
+
+test("an append keeps its rows if another one creates the output just before its rename", async () => {
+  const output = `${directory}/raced`;
+  const spy = vi.spyOn(localFiles, "rename");
+  onTestFinished(() => spy.mockRestore());
+  spy.mockImplementation(async (from, to) => {
+    if (to !== output) return renameSync(from, to);
+    spy.mockRestore();
+    await one.json(output);
+    await localFiles.rename(from, to);
+  });
+  await one.json(output);
+  expect(await tutti.read.json(output).count()).toBe(2);
+});

@@ -136,7 +136,7 @@ async function checkRemovable(output: string): Promise<void> {
 function failByRace(thrown: unknown): never {
   const error = DatasetError.from(thrown);
   const { code = "" } = (error.cause ?? {}) as Partial<NodeJS.ErrnoException>;
-  throw ["ENOENT", "ENOTEMPTY", "EEXIST"].includes(code) ? asConflict(error) : thrown;
+  throw error.code === "output-exists" || code === "ENOENT" ? asConflict(error) : thrown;
 }
 
 function asConflict({ code, plainMessage, cause }: DatasetError): DatasetError {
