@@ -7,7 +7,7 @@ import { checkOutput } from "./find-table.ts";
 import { withPatience } from "./http/ask-service.ts";
 import { entryName, locate, type Location } from "./location.ts";
 import type { OutputCommitter, OutputPart } from "./commits/output-committer.ts";
-import { finishLogged } from "./commits/log/find-logged.ts";
+import { finishLogged } from "./commits/finish-logged.ts";
 import { partitionsUpFrom } from "./paths/partition-name.ts";
 import { cleanUp } from "./publish/clean-up.ts";
 import { openWriter } from "./read-file.ts";

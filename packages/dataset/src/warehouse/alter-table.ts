@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { inParallel } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
-import { finishLogged } from "../files/commits/log/find-logged.ts";
+import { finishLogged } from "../files/commits/finish-logged.ts";
 import { absoluteName, findPartitions, isWithin, relativeName, statusOf } from "../files/directory-tree.ts";
 import type { FileStep } from "../files/commits/log/file-steps.ts";
 import { stepsOfWrite } from "../files/commits/log/staged-output.ts";

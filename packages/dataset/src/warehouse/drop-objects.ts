@@ -1,6 +1,6 @@
 import { inParallel, warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
-import { finishLogged } from "../files/commits/log/find-logged.ts";
+import { finishLogged } from "../files/commits/finish-logged.ts";
 import { isWithin, treeOf, type DirectoryTree } from "../files/directory-tree.ts";
 import { removalOf, stagingName } from "../files/commits/log/file-steps.ts";
 import type { CommandOf } from "../plan/parse/commands/command-tree.ts";

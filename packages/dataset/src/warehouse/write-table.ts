@@ -5,7 +5,7 @@ import { DatasetError } from "../base/dataset-error.ts";
 import type { TableReads } from "../base/table-reads.ts";
 import { findPartitions } from "../files/directory-tree.ts";
 import type { FileStep } from "../files/commits/log/file-steps.ts";
-import { finishLogged } from "../files/commits/log/find-logged.ts";
+import { finishLogged } from "../files/commits/finish-logged.ts";
 import { commitStaged, stepsOfWrite, type StagedOutput } from "../files/commits/log/staged-output.ts";
 import { entryName } from "../files/location.ts";
 import type { OutputCommitter } from "../files/commits/output-committer.ts";

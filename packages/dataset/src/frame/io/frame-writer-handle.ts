@@ -7,7 +7,7 @@ import { routeWarnings } from "../../base/context-warnings.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { optionChecker, type OptionChecker } from "../../base/option-checker.ts";
 import { shorten } from "../../base/shorten.ts";
-import { finishLogged } from "../../files/commits/log/find-logged.ts";
+import { finishLogged } from "../../files/commits/finish-logged.ts";
 import { replacePartitions } from "../../files/commits/log/replace-partitions.ts";
 import type { SaveMode } from "../../files/save-mode.ts";
 import { streamOfFile } from "../../files/spool.ts";

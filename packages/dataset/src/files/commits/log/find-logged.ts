@@ -30,32 +30,15 @@ export async function findLogged(
   return await inParallel(commits.flat(), (commit) => effectOf(commit, reader.signal));
 }
 
-/**
- * Finishes the interrupted commits of a directory, and of the outputs of which it is a partition. A write calls it before it removes
- * files there. Otherwise the rest of such a commit would later mix with that write.
- */
-export async function finishLogged(directory: string, signal: AbortSignal | undefined): Promise<void> {
-  const place = locate(absoluteName(directory), signal);
-  const outputs = [place.path, ...partitionsUpFrom(place.path).map((name) => path.dirname(name))];
-  const commits = await inParallel(outputs, (output) => settleCommits(output, { ...place, signal }));
-  const stuck = commits.flat().find(({ steps }) => steps.length > 0);
-  if (stuck === undefined) return;
-  const remedy = isNotice(stuck.id ?? "") ? "query its table in the warehouse" : "read it";
-  throw new DatasetError(
-    "write-failed",
-    `${stuck.root} has an unfinished commit that this write cannot finish, so nothing was written; ${remedy} from a process that may write there, and try again`,
-    { isConflict: true },
-  );
-}
-
-interface SettledCommit {
+export interface SettledCommit {
   readonly root: string;
   readonly id: string | undefined;
   /** Empty, unless this process cannot finish the commit. */
   readonly steps: readonly FileStep[];
 }
 
-async function settleCommits(
+/** Finishes the logged commits of an output, as far as this process can. */
+export async function settleCommits(
   output: string,
   { files, nameOf, signal }: Omit<Reader, "reach">,
 ): Promise<readonly SettledCommit[]> {
