@@ -1,3 +1,4 @@
+import { freePorts } from "@tutti/testkit";
 import { connectTopics } from "@tutti/topics";
 import { startKafkaServer, type KafkaServer } from "@tutti/topics/server";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -42,14 +43,13 @@ test.concurrent("writing to a topic that does not exist is an error", async () =
 });
 
 test.concurrent("an address without a broker is named soon, and secrets are not", async () => {
-  const closed = await startKafkaServer();
-  await closed.close();
+  const address = `127.0.0.1:${(await freePorts(1))[0]}`;
   const sasl = { mechanism: "PLAIN", username: "ada", password: "secret-word" } as const;
-  const options = { servers: closed.address, topic: "a", sasl };
+  const options = { servers: address, topic: "a", sasl };
   const error = await readKafka(tutti, options)
     .collect()
     .catch((thrown: unknown) => thrown);
-  expect(String(error)).toContain(`[connection-lost] connecting to ${closed.address} failed`);
+  expect(String(error)).toContain(`[connection-lost] connecting to ${address} failed`);
   const { inspect } = await import("node:util");
   expect(inspect(error, { depth: 20 })).not.toContain("secret-word");
   expect(inspect(kafkaSink(options), { depth: 20 })).not.toContain("secret-word");
