@@ -76,13 +76,14 @@ export function checkDirectoryTarget(
   return { directory, format, options, partitionBy };
 }
 
-/** Replaces the error for a partition whose name the file system rejects, because that error shows a staging path. */
+/** Rewords the error for a partition whose name the file system rejects, because it shows a staging path. Its code stays. */
 function explainLongName(thrown: unknown, directory: string): unknown {
-  const names = /name too long/i.test(String(thrown)) ? String(thrown).split(/["'/\\]/) : [];
+  if (!(thrown instanceof DatasetError) || !/name too long/i.test(thrown.message)) return thrown;
+  const names = thrown.message.split(/["'/\\]/);
   const partition = names.find((name) => name.includes("=") && Buffer.byteLength(name) > nameBytesMax);
   if (partition === undefined) return thrown;
   const what = `writeTo cannot write the rows with ${shorten(partition)} to ${directory}, because a directory name has at most ${nameBytesMax} bytes`;
-  return new DatasetError("write-failed", `${what}; shorten or hash the column of partitionBy`, { cause: thrown });
+  return new DatasetError(thrown.code, `${what}; shorten or hash the column of partitionBy`, { cause: thrown });
 }
 
 /** Writes each batch exactly once: its directory appears when it is complete, and is never replaced. */

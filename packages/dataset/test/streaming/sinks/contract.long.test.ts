@@ -101,7 +101,7 @@ test("a partition value that is too long for a directory is named, with a remedy
   const directory = await mkdtemp(path.join(tmpdir(), "tutti-long-"));
   onTestFinished(() => rm(directory, { recursive: true }));
   await expect(writeRow("y".repeat(300), { directory, partitionBy: ["id"] })).rejects.toThrow(
-    /^\[write-failed\] writeTo cannot write the rows with 'id=yyy.* to \S+tutti-long-\w+, .*partitionBy/,
+    /^\[unreadable\] writeTo cannot write the rows with 'id=yyy.* to \S+tutti-long-\w+, .*partitionBy/,
   );
 });
 
