@@ -33,6 +33,8 @@ export const totalLabel: RegExp = /^(?:(?:grand |sub)?totals?|sum|summe|gesamt):
 
 const forms: readonly (readonly [Spelling, Form])[] = [
   ["code", /^(?:0\d+|\+[\d ]{7,}|\d{16,})$/],
+  // Spares clean files the next expression.
+  ["number", /^-?\d+(?:\.\d+)?$/],
   ["number", after(/^(?:[^a-z]|kr|zł)*\d/, String.raw`^(?:${amount}|\(${amount}\))$`, "u")],
   ["date", after(/^(?:\d|[adfjmnostw][a-zä., /-]+\d)/i, `^(?:${weekday})?(?:${dates.join("|")})(?:${time})?$`, "i")],
   ["missing", /^(?:#?n[/.]?a\.?|nan|null|none|nil|missing|unknown|\\N|[-–—?.]+|#[a-z/0]+[!?])$/i],
