@@ -50,7 +50,7 @@ export function openTutorials(tutti: Context, parts: Parts): BenchmarkCase[] {
         const args = ["--conditions=@tutti/source", path.join(import.meta.dirname, "ml-texts.ts"), texts];
         const peakOf = (how: string): string =>
           execFileSync(process.execPath, [...args, how], { encoding: "utf8" }).trim();
-        return `without threads; peak memory of a process that does only this: ${peakOf("default")} MB (target: 500), with two threads ${peakOf("threads")} MB`;
+        return `without threads; peak memory of a process that does only this: ${peakOf("default")} MB, with two threads ${peakOf("threads")} MB`;
       },
     },
     {
