@@ -6,11 +6,13 @@ import {
   createFileDisk,
   createMemoryNetwork,
   openReplica,
+  openTypedReplica,
   paxos,
   slotPaxos,
   zab,
   type Machine,
 } from "../../src/index.ts";
+import { everyKind, shelf } from "./typed-sample.ts";
 
 let stored: string;
 beforeAll(async () => {
@@ -75,3 +77,21 @@ test.each(protocols)(
     expect(replica.config()).toMatchObject({ voters: [1], observers: [2] });
   },
 );
+
+test("a typed machine of release 0.1.5 keeps its state and results, from its snapshot and from its log", async () => {
+  const directory = await unpackStored(new URL("0.1.5.json", import.meta.url));
+  onTestFinished(() => rm(directory, { recursive: true }));
+  const storage = createFileDisk(path.join(directory, "typed"));
+  const { transport } = createMemoryNetwork();
+  await using replica = await openTypedReplica({ id: 1, members: [1], machine: shelf, storage, transport });
+  const retry = (sequence: number): Promise<unknown> =>
+    replica.withOptions({ request: { client: 7n, sequence } }).put("retry", 0);
+  for (const [index, name] of ["snapshot", "log"].entries()) {
+    const item = (await replica.read(({ items }) => items.get(name))) as Record<string, unknown>;
+    expect(item).toStrictEqual(everyKind());
+    expect(item["first"]).toBe(item["second"]);
+    expect(await retry(2 * index + 1)).toStrictEqual([index + 1, everyKind()]);
+    await expect(retry(2 * index + 2)).rejects.toThrow(`[proposal-rejected] put failed: ${name} is taken`);
+  }
+  expect(await replica.commands.put("new", 0)).toEqual([3, 0]);
+});

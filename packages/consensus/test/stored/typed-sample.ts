@@ -1,0 +1,28 @@
+// The machine and the values of the stored typed replica. They must stay as they are, because the sample has their calls.
+import { defineMachine } from "../../src/index.ts";
+
+export const shelf = defineMachine({
+  initial: { items: new Map<string, unknown>() },
+  commands: {
+    put(state, name: string, value: unknown) {
+      if (state.items.has(name)) throw new RangeError(`${name} is taken`);
+      state.items.set(name, value);
+      return [state.items.size, value];
+    },
+  },
+});
+
+/** Returns a value with each supported kind. It holds one object twice. */
+export function everyKind(): Record<string, unknown> {
+  const shared = { text: "größe \u{1F600}" };
+  return {
+    primitives: [true, null, undefined, 1.5, -0, Number.NaN, -Infinity, 2n ** 70n],
+    dictionary: Object.assign(Object.create(null) as object, { key: 1 }),
+    map: new Map([[1n, new Set(["a"])]]),
+    date: new Date(Date.UTC(2026, 0, 1)),
+    bytes: Uint8Array.of(0, 255),
+    buffer: Buffer.from([1, 254]),
+    first: shared,
+    second: shared,
+  };
+}
