@@ -110,7 +110,6 @@ export async function findJson(
     ...(readsObjects && { isRecord }),
     ...(scan.schema === undefined && {
       async audit(options) {
-        if (options.ignoresLateData === true) return;
         const fields = [...schema, ...partitions.map((one) => ({ ...one, nullable: true }))];
         const uncovered = await uncoveredFiles(sampled, fields, options);
         await warnOfLateKeys(uncovered, fields, options);

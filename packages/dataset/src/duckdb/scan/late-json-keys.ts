@@ -2,6 +2,7 @@ import { plainName } from "../../files/location.ts";
 import { coveredRowPattern, coversFile } from "../../formats/json/covered-json.ts";
 import { unknownKeys } from "../../formats/json/json-keys.ts";
 import type { JsonForm } from "../../formats/json/json-values.ts";
+import { mayHaveRecasedKey } from "../../formats/json/recased-keys.ts";
 import type { Schema } from "../../plan/data-type.ts";
 import { sqlText } from "../../plan/functions/sql-type.ts";
 import { fetchSources, fileList, type ColumnFetchOptions, type ScanFile } from "./scan-format.ts";
@@ -22,11 +23,13 @@ const skimmedBytesMax = 256 * 1024 * 1024;
 export async function uncoveredFiles(
   files: readonly JsonSource[],
   fields: Schema,
-  { signal, excluded }: ColumnFetchOptions,
+  { signal, excluded, ignoresLateData = false }: ColumnFetchOptions,
 ): Promise<readonly JsonSource[]> {
   const uncovered: JsonSource[] = [];
   for (const file of files) {
     if (excluded?.has(file.path) === true) continue;
+    // A key that differs from a column only in case holds values that even an aggregate of that column would miss.
+    if (ignoresLateData && !(await mayHaveRecasedKey(fields, file.source, signal).catch(() => true))) continue;
     // The query itself reports a file that cannot be read.
     if (file.bytes > skimmedBytesMax || !(await coversFile(fields, file, signal).catch(() => false)))
       uncovered.push(file);

@@ -77,7 +77,7 @@ interface SourceFetchOptions extends FetchOptions {
 }
 
 export interface ColumnFetchOptions extends SourceFetchOptions {
-  /** True if an audit need not look for keys and digits that the inferred columns lack. */
+  /** True if an audit need only look for keys that differ from the inferred columns in case. */
   readonly ignoresLateData?: boolean;
   /** True if the query reads its files to their ends before it has a result. */
   readonly readsAll?: boolean;

@@ -32,6 +32,26 @@ describe("keys of JSON after the sample", () => {
     expect(warnings.join()).toContain("late");
   });
 
+  it.each([
+    ["max(id)", "ID", { ID: 2 }],
+    ["max(who.k)", "who.K", { who: { K: 2 } }],
+    ["max(größe)", "grÖße", { grÖße: 2 }],
+  ])("are reported for %s if they differ from its keys only in case", async (aggregate, key, last) => {
+    const other = path.join(directory, `case-${key}.jsonl`);
+    writeFileSync(
+      other,
+      `${JSON.stringify(key === "grÖße" ? { ...row, größe: 1 } : row)}\n`.repeat(1100) + JSON.stringify(last),
+    );
+    const warnings: string[] = [];
+    await using tutti = createContext({
+      sqlDialect: "spark",
+      logger: { ...console, debug() {}, warn: (message) => warnings.push(message) },
+    });
+    const rows = tutti.read.json(other);
+    await rows.selectExpr(aggregate).collect();
+    expect(warnings.join()).toContain(`"${key}"`);
+  });
+
   it("fail each query of a context with failOnWarnings", async () => {
     await using tutti = createContext({ failOnWarnings: ["TUTTI_DROPPED_DATA"] });
     await expect(tutti.read.json(file).count()).rejects.toThrow("late");
