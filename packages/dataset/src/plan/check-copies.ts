@@ -8,8 +8,12 @@ type SharedKey = (node: ResolvedPlan) => unknown;
 /** The engine needs seconds for more copies of operators, and their number may double with each round of a loop. */
 export const cautiousCopiesMax = 2000;
 
-/** The engine needs minutes and gigabytes to plan this many operators. */
-export const copiesMax = 100_000;
+/** The engine needs about a minute for this many copies of operators. */
+const copiesMax = 100_000;
+/** The engine's time is quadratic in the readers of one node. For more, it needs over a quarter of an hour. */
+const readersMax = 16_384;
+/** The engine needs over 100 GB for more copies, however few readers each node has. */
+const flatCopiesMax = 3_000_000;
 
 /** Returns how often each node of a plan is read. */
 export function readCountsOf(plan: ResolvedPlan, keyOf?: SharedKey): ReadonlyMap<ResolvedPlan, number> {
@@ -32,10 +36,18 @@ export function copyCountOf(plan: ResolvedPlan, keyOf?: SharedKey): number {
   return [...readCountsOf(plan, keyOf).values()].reduce((sum, count) => sum + count - 1, 0);
 }
 
+/** True if the engine could not plan the copies of a plan's nodes. */
+export function hasTooManyCopies(plan: ResolvedPlan, keyOf?: SharedKey): boolean {
+  const counts = [...readCountsOf(plan, keyOf).values()];
+  const copyCount = counts.reduce((sum, count) => sum + count - 1, 0);
+  return copyCount > (counts.some((count) => count > readersMax) ? copiesMax : flatCopiesMax);
+}
+
 /** Rejects a plan that is too large by its copies. */
 export function checkCopies(plan: ResolvedPlan, keyOf?: SharedKey): void {
-  if (copyCountOf(plan, keyOf) <= copiesMax) return;
-  const what = `a query must expand to at most ${copiesMax} copies of its operators, but this one reads the same frames again and again`;
+  if (!hasTooManyCopies(plan, keyOf)) return;
+  const what =
+    "the query reads the same frames again and again, so that it has more copies of its operators than the engine can plan";
   throw new DatasetError(
     "invalid-plan",
     `${what}; if a loop uses a frame twice in each round, call cache() on it there`,

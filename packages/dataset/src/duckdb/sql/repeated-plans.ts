@@ -6,7 +6,7 @@ import { sizeOf, someExpression } from "../../plan/walk-expression.ts";
 import { expressionsOf, foldPlan, inputsOf, isUnionAll, subqueriesOf, walkPlan } from "../../plan/walk-plan.ts";
 import { keyOf, plainKeySizeMax } from "../../plan/expression-key.ts";
 import { holdsSubquery } from "../../plan/rules/merge-projects.ts";
-import { cautiousCopiesMax, checkCopies, copiesMax, copyCountOf } from "../../plan/check-copies.ts";
+import { cautiousCopiesMax, checkCopies, copyCountOf, hasTooManyCopies } from "../../plan/check-copies.ts";
 
 /**
  * Returns the nodes that a plan reads more than once, and that the engine should compute once. Equal ones have the same number.
@@ -18,10 +18,12 @@ import { cautiousCopiesMax, checkCopies, copiesMax, copyCountOf } from "../../pl
 export function repeatedPlans(plan: ResolvedPlan, onExtraRows?: () => void): ReadonlyMap<ResolvedPlan, number> {
   const repeated = sharedNodes(plan, (node) => isMaterialized(node) || !mayFailAnywhere(node));
   const copyCount = copyCountOf(plan, (node) => repeated.get(node));
-  if (copyCount <= (onExtraRows === undefined ? copiesMax : cautiousCopiesMax)) return repeated;
+  if (copyCount <= cautiousCopiesMax) return repeated;
+  const mayCopy = !hasTooManyCopies(plan, (node) => repeated.get(node));
+  if (mayCopy && onExtraRows === undefined) return repeated;
   const all = sharedNodes(plan, () => true);
   checkCopies(plan, (node) => all.get(node));
-  if (copyCount <= copiesMax) onExtraRows?.();
+  if (mayCopy) onExtraRows?.();
   return all;
 }
 

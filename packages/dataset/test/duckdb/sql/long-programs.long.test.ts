@@ -180,3 +180,11 @@ describe("a frame that is united with itself in a loop", () => {
     await expect(united.count()).rejects.toThrow(/^\[invalid-plan\].*cache\(\)/);
   });
 });
+
+describe("a long frame with hundreds of readers", () => {
+  it("is not rejected, although it has over 100,000 copies of operators", async () => {
+    const long = upTo(125).reduce<DataFrame>((last, at) => last.orderBy("id").limit(999 - at), tutti.rangeFrame(1));
+    const united = upTo(450).reduce<DataFrame>((all) => all.union(long), long);
+    expect(await united.explain({ sql: true })).toContain("UNION ALL");
+  });
+});
