@@ -96,6 +96,7 @@ export async function excludedBy(
   const query = compilePlan(
     { kind: "filter", schema: fields, input: { ...input, schema: fields }, predicate: condition },
     { leaf: () => selectFrom(table, { scan, found, fields, fileName: "file" }) },
+    () => undefined,
   );
   // A condition may fail for a partition whose rows the other conditions exclude. The query itself reports real errors.
   const rows = await engine.rows(query).catch(() => undefined);

@@ -27,7 +27,6 @@ import {
 } from "./evaluate-once.ts";
 import { bindingName, bindSharedParts } from "./shared-parts.ts";
 import { memoize } from "../../base/memoize.ts";
-import { holdsSubquery } from "../../plan/rules/merge-projects.ts";
 import { sizeOf } from "../../plan/walk-expression.ts";
 
 /** The SQL names that an expression can use: columns of the input, and of the queries around it. */
@@ -40,6 +39,10 @@ export interface ExpressionScope {
   readonly variables?: ReadonlyMap<string, string>;
   /** Number of enclosing lambdas. */
   readonly lambdaDepth?: number;
+  /** Length up to which operands are copied, even if the engine needs long for that. undefined: long ones become variables. */
+  readonly copiedLengthMax?: number;
+  /** Called if a long or a shared operand becomes a variable. */
+  readonly onVariable?: () => void;
   readonly compileSubquery: (plan: ResolvedPlan, outer: ExpressionScope) => string;
 }
 
@@ -48,7 +51,9 @@ export interface ExpressionScope {
  * becomes SQL.
  */
 export function compileExpression(expression: Resolved, scope: ExpressionScope): string {
-  return compileNode(bindSharedParts(expression), scope);
+  const bound = scope.copiedLengthMax === undefined ? bindSharedParts(expression) : expression;
+  if (bound !== expression) scope.onVariable?.();
+  return compileNode(bound, scope);
 }
 
 function compileNode(expression: Resolved, scope: ExpressionScope): string {
@@ -68,9 +73,10 @@ function compileNode(expression: Resolved, scope: ExpressionScope): string {
       const cast = (sql: string): string => compileCast(sql, { from: input.type, to: type, isTry, subject });
       if (drawsAgain(input)) return withVariables(new Map([[0, compile(input)]]), cast(variableAt(0)));
       const sql = compileCastable(input, scope);
-      return costlyArgument("cast", [input]) === 0 || (input.kind !== "literal" && isLong(sql))
-        ? applyOnce(cast, sql)
-        : (constant ?? cast(sql));
+      if (costlyArgument("cast", [input]) === 0) return applyOnce(cast, sql);
+      if (input.kind === "literal" || !isLong(sql, scope.copiedLengthMax)) return constant ?? cast(sql);
+      scope.onVariable?.();
+      return applyOnce(cast, sql);
     }
     case "call":
       if ((expression.name === "and" || expression.name === "or") && sizeOf(expression) > nestedChainSizeMax)
@@ -183,20 +189,27 @@ function compileCall(call: Extract<Resolved, { kind: "call" }>, scope: Expressio
   const { sql: template } = entry;
   const apply = (all: readonly SqlArgument[]): string =>
     template(scope.isWide ? widen(call, all) : all, call.type, `${filter}${over}`);
-  const sql = isScalar && volatilityOf(call) === undefined ? applyScalar(call, args, { apply, values }) : apply(args);
+  const sql =
+    isScalar && volatilityOf(call) === undefined ? applyScalar(call, args, { apply, values, scope }) : apply(args);
   // A pivot cell without rows is NULL: see onlyWhere.
   const isPivotCell =
     call.filter !== undefined && call.nullable && entry.kind === "aggregate" && !entry.nullable(call.args);
   return isPivotCell ? `CASE WHEN count(*)${filter} > 0 THEN ${sql} END` : withVariables(values, sql);
 }
 
+interface ScalarTemplate {
+  readonly apply: (args: readonly SqlArgument[]) => string;
+  readonly values: Map<number, string>;
+  readonly scope: ExpressionScope;
+}
+
 /** Applies the template of a scalar function without copying a costly or a long argument. Adds the variables that it needs to `values`. */
 function applyScalar(
-  { name, args: operands }: ResolvedCall,
+  call: ResolvedCall,
   args: readonly SqlArgument[],
-  { apply, values }: { readonly apply: (args: readonly SqlArgument[]) => string; readonly values: Map<number, string> },
+  { apply, values, scope }: ScalarTemplate,
 ): string {
-  const position = values.size > 0 ? -1 : costlyArgument(name, operands);
+  const position = values.size > 0 ? -1 : costlyArgument(call.name, call.args);
   const costly = args[position];
   if (costly !== undefined) return applyOnce((sql) => apply(args.with(position, { ...costly, sql })), costly.sql);
   // Templates read literals and lambdas themselves.
@@ -205,17 +218,12 @@ function applyScalar(
     apply(
       args.map((arg, index) => (texts[index] !== "" && isVariable(index) ? { ...arg, sql: variableAt(index) } : arg)),
     );
-  const long = longArguments(name, texts, {
-    shapeOf: () =>
-      withVariables(
-        values,
-        withVariablesAt(() => true),
-      ),
-    subqueries: () =>
-      [...operands.entries()].flatMap(([index, one]) =>
-        !values.has(index) && texts[index] !== "" && holdsSubquery(one) ? index : [],
-      ),
+  const long = longArguments(call, {
+    args: texts,
+    lengthMax: scope.copiedLengthMax,
+    shapeOf: () => withVariablesAt(() => true),
   });
+  if (long.size > 0) scope.onVariable?.();
   for (const [index, sql] of long) values.set(index, sql);
   return withVariablesAt((index) => long.has(index));
 }

@@ -1,7 +1,7 @@
 import { sqlName, sqlType } from "../../plan/functions/sql-type.ts";
 import { isNumbered } from "../../plan/physical/other-rows.ts";
 import type { Resolved, ResolvedPlan } from "../../plan/resolved-plan.ts";
-import { conjunctsOf, someExpression } from "../../plan/walk-expression.ts";
+import { conjunctsOf, sizeOf, someExpression } from "../../plan/walk-expression.ts";
 import { isUnionAll, type SetOperation } from "../../plan/walk-plan.ts";
 import { columnsBelow, withNumbersBelow, withOperandsBelow } from "./columns-below.ts";
 import {
@@ -11,19 +11,21 @@ import {
   compileSortKey,
   type ExpressionScope,
 } from "./compile-expression.ts";
-import { drawsAgain } from "./evaluate-once.ts";
+import { copiedLengthMax, drawsAgain } from "./evaluate-once.ts";
 import { mayFailAfterJoin, pushdownFence } from "./pushdown-fence.ts";
 import { isMaterialized, repeatedPlans } from "./repeated-plans.ts";
 import { withRunningForms } from "./running-windows.ts";
-import { pivotPlanOf } from "./pivot-plan.ts";
+import { filteredCellsMax, pivotPlanOf } from "./pivot-plan.ts";
 import { joinConditions } from "../../plan/analyze/resolve-call.ts";
 import { columnsIn } from "../../plan/input-columns.ts";
 import { checkLambdas } from "./check-lambdas.ts";
-import { hidesConditions, withEarlyFilters, type EarlyFilters } from "./early-filters.ts";
+import { isEarlyFilter, withEarlyFilters, type EarlyFilters } from "./early-filters.ts";
 import { emptySql } from "./exchange-columns.ts";
 import { PushedCopies, pushedLengthMax, quickLengthMax } from "./pushed-copies.ts";
 import { cautiousCopiesMax, checkCopies, copyCountOf } from "../../plan/check-copies.ts";
 import { withReusedColumnsBelow } from "./shared-parts.ts";
+import { plannedSizeMax, Shortcuts } from "./shortcuts.ts";
+import { neverFails } from "../../plan/failures.ts";
 
 /** Compiles the leaves of a plan. The compiler itself knows neither files nor rows in memory. */
 export interface LeafCompiler {
@@ -107,29 +109,40 @@ interface FenceOptions {
   readonly onExtraRows: (() => void) | undefined;
 }
 
-/** Compiles a query a second time if the engine's pushdown would copy too much. */
+/** Compiles a query a second time if the engine's pushdown would copy too much, or if a shortcut could fail it. */
 function withFences(
   query: ResolvedPlan,
   { leaves, repeatedOf, onExtraRows }: FenceOptions,
   compile: (compiler: PlanCompiler, plan: ResolvedPlan) => string,
 ): string {
-  const [repeated, copies] = [repeatedOf(query), new PushedCopies(query, { hasFences: false })];
-  const plain = compile(new PlanCompiler(leaves, { repeated, copies, guards: new Map() }), query);
-  if (copies.insertedLength <= quickLengthMax) return plain;
-  if (copies.insertedLength <= pushedLengthMax && hidesConditions(query)) {
-    if (onExtraRows === undefined) return plain;
-    onExtraRows();
-  }
-  const mayCopy = copyCountOf(query) <= cautiousCopiesMax;
+  const [repeated, copies] = [repeatedOf(query), new PushedCopies(query, Infinity)];
+  const shortcuts = new Shortcuts(query, { isCautious: false });
+  const plain = compile(new PlanCompiler(leaves, { repeated, copies, shortcuts, guards: new Map() }), query);
+  const isSlow = copies.insertedLength > quickLengthMax;
+  const mayCopy = repeated.size === 0 || copyCountOf(query) <= cautiousCopiesMax;
   const staysShared = (node: ResolvedPlan): boolean => repeated.has(node) && (isMaterialized(node) || !mayCopy);
-  const { plan, ofLeaves: guards } = withEarlyFilters(query, staysShared);
-  const fenced = { repeated: repeatedOf(plan), copies: new PushedCopies(plan, { hasFences: true }), guards };
-  return compile(new PlanCompiler(leaves, fenced), plan);
+  const early = isSlow || shortcuts.hasVariables ? withEarlyFilters(query, staysShared) : undefined;
+  const isRisky = shortcuts.hasExtraValues || early?.isComplete === false;
+  if (isRisky) onExtraRows?.();
+  const isCautious = isRisky && onExtraRows === undefined;
+  if (early === undefined && !isCautious) return plain;
+  const { plan = query, ofLeaves: guards = new Map() } = early ?? {};
+  // With a hopeless filter the query needs fences in any case, so they may as well keep it quick.
+  const cautiousLengthMax = copies.hasHopelessFilter() ? quickLengthMax : pushedLengthMax;
+  const lengthMax = isCautious ? cautiousLengthMax : isSlow ? copiedLengthMax : Infinity;
+  const remedies = {
+    repeated: repeatedOf(plan),
+    copies: new PushedCopies(plan, lengthMax),
+    shortcuts: new Shortcuts(plan, { isCautious }),
+    guards,
+  };
+  return compile(new PlanCompiler(leaves, remedies), plan);
 }
 
 interface Remedies {
   readonly repeated: Repeated;
   readonly copies: PushedCopies;
+  readonly shortcuts: Shortcuts;
   readonly guards: EarlyFilters["ofLeaves"];
 }
 
@@ -143,10 +156,12 @@ class PlanCompiler {
   readonly #repeated: Repeated;
   readonly #guards: Remedies["guards"];
   readonly #copies: PushedCopies;
+  readonly #shortcuts: Shortcuts;
   readonly #isWide: boolean;
   #aliasCount: number = 0;
 
-  constructor(leaves: LeafCompiler, { repeated, copies, guards }: Remedies) {
+  constructor(leaves: LeafCompiler, { repeated, copies, shortcuts, guards }: Remedies) {
+    this.#shortcuts = shortcuts;
     this.#guards = guards;
     this.#copies = copies;
     this.#leaves = leaves;
@@ -219,7 +234,9 @@ class PlanCompiler {
         return this.#filter(plan, outer);
       case "aggregate": {
         const pivot = pivotPlanOf(plan);
-        return pivot === undefined ? this.#aggregate(withOperandsBelow(plan), outer) : this.#select(pivot, outer);
+        const isPivot =
+          pivot !== undefined && (plan.aggregates.length > filteredCellsMax || this.#shortcuts.mayComputeAll(plan));
+        return isPivot ? this.#select(pivot, outer) : this.#aggregate(withOperandsBelow(plan), outer);
       }
       case "sort": {
         const input = this.#base(plan.input, outer);
@@ -274,7 +291,7 @@ class PlanCompiler {
   #filter(plan: Extract<ResolvedPlan, { kind: "filter" }>, outer: ExpressionScope | undefined): Select {
     const plain = withNumbersBelow(plan);
     const input = this.#base(plain.input, outer);
-    const predicate = compileCondition(asPredicate(plain.predicate), this.#scopeOf(input, outer));
+    const predicate = this.#condition(plan, asPredicate(plain.predicate), this.#scopeOf(input, outer));
     return {
       ...input,
       columns: input.columns.slice(0, plan.schema.length),
@@ -282,8 +299,21 @@ class PlanCompiler {
     };
   }
 
+  /** Writes a chain of ANDs without nesting it, which the engine parses faster. */
+  #condition(node: ResolvedPlan, condition: Resolved, scope: ExpressionScope): string {
+    return conjunctsOf(condition)
+      .map((one) => (isEarlyFilter(node) ? compileExpression(one, scope) : this.#shortcuts.compilePushable(one, scope)))
+      .join(" AND ");
+  }
+
   #project(given: Extract<ResolvedPlan, { kind: "project" }>, outer: ExpressionScope | undefined): Select {
-    const plan = withOperandsBelow(withRunningForms(withReusedColumnsBelow(given)));
+    const reused = withReusedColumnsBelow(given);
+    const mayReuse =
+      reused === given ||
+      given.columns.every(neverFails) ||
+      given.columns.some((one) => sizeOf(one) > plannedSizeMax) ||
+      this.#shortcuts.mayComputeAll(given);
+    const plan = withOperandsBelow(withRunningForms(mayReuse ? reused : given));
     const made = this.#select(plan.input, outer);
     const isWindow = plan.columns.some((column) => someExpression(column, (one) => one.kind === "window"));
     const hasNumbers = plan.columns.some((column) => someExpression(column, isNumbered));
@@ -292,7 +322,11 @@ class PlanCompiler {
     const isOpen = made.isPlain && !("groupBy" in made) && !("distinct" in made) && !isTooEarly;
     const input = isOpen ? made : this.#named(print(made), plan.input.schema.length);
     const scope = this.#scopeOf(input, outer);
-    const own = plan.columns.map((column) => compileExpression(column, scope));
+    const own = plan.columns.map((column) =>
+      this.#copies.isRestricted(given)
+        ? this.#shortcuts.compilePushable(column, scope)
+        : compileExpression(column, scope),
+    );
     const columns = this.#copies.ofProjection(given, { computed: plan, columns: own, inputs: input.columns });
     return {
       ...input,
@@ -338,7 +372,7 @@ class PlanCompiler {
     const both = { from: "", columns: [...left.columns, ...right.columns], isPlain: true };
     const isHalf = plan.how === "semi" || plan.how === "anti";
     const condition =
-      plan.condition === undefined ? "true" : compileCondition(plan.condition, this.#scopeOf(both, outer));
+      plan.condition === undefined ? "true" : this.#condition(plan, plan.condition, this.#scopeOf(both, outer));
     const isCross = plan.condition === undefined && (plan.how === "cross" || plan.how === "inner");
     const rightFrom = right.isJoin === true ? `(${right.from})` : right.from;
     const from = isCross
@@ -366,13 +400,6 @@ class PlanCompiler {
     const columns = [...input.columns.slice(0, plan.input.schema.length), ...lists];
     return this.#named(print({ ...input, columns, isPlain: false }), plan.schema.length);
   }
-}
-
-/** Writes a chain of ANDs without nesting it, which the engine parses faster. */
-function compileCondition(condition: Resolved, scope: ExpressionScope): string {
-  return conjunctsOf(condition)
-    .map((one) => compileExpression(one, scope))
-    .join(" AND ");
 }
 
 /** Flattens unions of unions, so that the SQL is not nested. */

@@ -1,5 +1,5 @@
 // The engine pushes a condition that cannot fail towards the leaves, so that nothing fails on the rows that it drops. A fence of
-// `pushed-copies.ts` stops that. So a query with fences gets a compact copy of each such condition where the engine would have put it.
+// `pushed-copies.ts` or a variable stops that. So such a query gets a compact copy of each condition where the engine would have put it.
 import { joinConditions } from "../../plan/analyze/resolve-call.ts";
 import { columnAt } from "../../plan/analyze/scope.ts";
 import { memoize } from "../../base/memoize.ts";
@@ -9,14 +9,14 @@ import { columnsIn } from "../../plan/input-columns.ts";
 import { commonWindowKeys, isNumbered } from "../../plan/physical/other-rows.ts";
 import type { Resolved, ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { isPlain, isSteady } from "../../plan/rules/merge-projects.ts";
-import { conjunctsOf, mapChildren, someExpression } from "../../plan/walk-expression.ts";
-import { expressionsOf, inputsOf, mapPlan, walkPlan } from "../../plan/walk-plan.ts";
+import { childrenOf, conjunctsOf, mapChildren, someExpression } from "../../plan/walk-expression.ts";
+import { expressionsOf, inputsOf, mapPlan, subqueriesOf } from "../../plan/walk-plan.ts";
 
 /** A condition on its way down. */
 interface Moved {
   /** Reads the columns of the current node. */
   readonly condition: Resolved;
-  /** True if it contains a computed column, so that a fence may stop the original. */
+  /** True if it contains a computed column, so that a fence or a variable may stop the original. */
   readonly isComputed: boolean;
   /** True if it has passed an expression that can fail. */
   readonly guards: boolean;
@@ -27,18 +27,32 @@ export interface EarlyFilters {
   readonly plan: ResolvedPlan;
   /** The conditions that reach a leaf. It may apply them before it converts its values. */
   readonly ofLeaves: ReadonlyMap<ResolvedPlan, readonly Resolved[]>;
+  /** False if the engine may move a condition that has no copy. */
+  readonly isComplete: boolean;
+}
+
+const copies = new WeakSet<ResolvedPlan>();
+
+/** True for a filter that {@link withEarlyFilters} has added. */
+export function isEarlyFilter(node: ResolvedPlan): boolean {
+  return copies.has(node);
 }
 
 /** Copies conditions below the expressions that can fail. No condition enters a node that must stay shared. */
 export function withEarlyFilters(query: ResolvedPlan, isShared: (node: ResolvedPlan) => boolean): EarlyFilters {
   const ofLeaves = new Map<ResolvedPlan, readonly Resolved[]>();
+  let isComplete = true;
+  const onUnknown = (): void => void (isComplete = false);
   const whole = memoize((node: ResolvedPlan): ResolvedPlan => place(node, []));
   const place = (node: ResolvedPlan, above: readonly Moved[]): ResolvedPlan => {
     const [inputs, passed] = [inputsOf(node), new Set<Moved>()];
+    if (derivesConditions(node)) onUnknown();
     const mayFail = !expressionsOf(node).every(neverFails);
     const below = inputs.map((_, side) => {
-      const over = substitution(passedColumns(node, side));
-      const own = ownConditions(node, side).flatMap((one) => substitution(sideColumns(node, side))(one) ?? []);
+      const over = substitution(passedColumns(node, side), onUnknown);
+      const own = ownConditions(node, side, onUnknown).flatMap(
+        (one) => substitution(sideColumns(node, side), onUnknown)(one) ?? [],
+      );
       return above
         .flatMap((one) => {
           const moved = over(one);
@@ -52,6 +66,7 @@ export function withEarlyFilters(query: ResolvedPlan, isShared: (node: ResolvedP
     // `mapPlan` visits the inputs in order, and then the subqueries.
     const made = mapPlan(node, (part) => {
       const moved = inputs[next] === part ? (below[next++] ?? []) : [];
+      if (moved.length > 0 && isShared(part)) onUnknown();
       return moved.length === 0 || isShared(part) ? filtered(whole(part), moved) : place(part, moved);
     });
     const left = above.filter((one) => one.isComputed && !passed.has(one));
@@ -63,37 +78,44 @@ export function withEarlyFilters(query: ResolvedPlan, isShared: (node: ResolvedP
     );
     return filtered(leaf, left);
   };
-  return { plan: whole(query), ofLeaves };
+  const plan = whole(query);
+  return { plan, ofLeaves, isComplete };
 }
 
-/** True if the engine may move conditions that {@link withEarlyFilters} does not: those in raw SQL, and those on outer joins. */
-export function hidesConditions(query: ResolvedPlan): boolean {
-  let isFound = false;
-  walkPlan(query, (node) => {
-    isFound ||= node.kind === "sql" || (node.kind === "join" && ["left", "right", "full"].includes(node.how));
-  });
-  return isFound;
+/** True for raw SQL, and for nodes at which the engine may derive a condition on one input from a condition on another. */
+function derivesConditions(node: ResolvedPlan): boolean {
+  if (node.kind === "setOperation") return node.operation !== "union";
+  return node.kind === "sql" || node.kind === "join" || subqueriesOf(node).length > 0;
 }
 
 function filtered(input: ResolvedPlan, moved: readonly Moved[]): ResolvedPlan {
   const conditions = moved.flatMap(({ condition, isComputed, guards }) => (isComputed && guards ? condition : []));
   if (conditions.length === 0) return input;
-  return { kind: "filter", input, predicate: joinConditions("and", conditions), schema: input.schema };
+  const copy: ResolvedPlan = {
+    kind: "filter",
+    input,
+    predicate: joinConditions("and", conditions),
+    schema: input.schema,
+  };
+  copies.add(copy);
+  return copy;
 }
 
+/** The engine also moves some functions that are not known to never fail, such as `rlike`. */
 function isMovable(expression: Resolved): boolean {
   const isOuter = (one: Resolved): boolean => one.kind === "column" && one.level > 0;
   return neverFails(expression) && isSteady(expression) && !someExpression(expression, isOuter);
 }
 
 /** Returns the conditions of a node that the rows of one of its inputs must meet. */
-function ownConditions(node: ResolvedPlan, side: number): readonly Moved[] {
+function ownConditions(node: ResolvedPlan, side: number, onUnknown: () => void): readonly Moved[] {
   const dropsRows = node.kind === "join" && node.how !== "full" && !preservedBy[side]?.includes(node.how);
   const condition = node.kind === "filter" ? node.predicate : dropsRows ? node.condition : undefined;
   if (condition === undefined || someExpression(condition, isNumbered)) return [];
-  return conjunctsOf(condition)
-    .filter(isMovable)
-    .map((one) => ({ condition: one, isComputed: false, guards: false }));
+  const all = conjunctsOf(condition);
+  const movable = all.filter(isMovable);
+  if (movable.length < all.length) onUnknown();
+  return movable.map((one) => ({ condition: one, isComputed: !childrenOf(one).every(isPlain), guards: false }));
 }
 
 /** For each side, the joins that keep its rows without a partner. */
@@ -134,13 +156,17 @@ function passedColumns(node: ResolvedPlan, side: number): Columns {
 }
 
 /** Returns a function that inserts columns into a condition. Shared parts stay shared, also between conditions. */
-function substitution(columns: Columns): (moved: Moved) => Moved | undefined {
+function substitution(columns: Columns, onUnknown: () => void): (moved: Moved) => Moved | undefined {
   const insert = memoize((one: Resolved): Resolved =>
     one.kind === "column" ? (columns[one.index] ?? one) : mapChildren(one, insert),
   );
   return ({ condition, isComputed, guards }) => {
     const used = columnsIn([condition]).map((index) => columns[index]);
-    if (used.length === 0 || !used.every((one) => one !== undefined && isMovable(one))) return undefined;
-    return { condition: insert(condition), isComputed: isComputed || !(used as Resolved[]).every(isPlain), guards };
+    if (used.length === 0 || !used.every((one) => one !== undefined)) return undefined;
+    if (!used.every(isMovable)) {
+      onUnknown();
+      return undefined;
+    }
+    return { condition: insert(condition), isComputed: isComputed || !used.every(isPlain), guards };
   };
 }

@@ -3,9 +3,10 @@
  * and the cost of nested calls would multiply.
  */
 import { isNested } from "../../plan/data-type.ts";
+import { neverFails } from "../../plan/failures.ts";
 import { volatilityOf } from "../../plan/functions/registry.ts";
 import { withValues } from "../../plan/functions/with-values.ts";
-import type { Resolved } from "../../plan/resolved-plan.ts";
+import type { Resolved, ResolvedCall } from "../../plan/resolved-plan.ts";
 import { holdsSubquery } from "../../plan/rules/merge-projects.ts";
 import { holdsAggregate, holdsWindow } from "../../plan/sql/resolved-expressions.ts";
 import { childrenOf, someExpression } from "../../plan/walk-expression.ts";
@@ -107,10 +108,10 @@ export const macroCopies = 8;
 const doublings = /\blambda |\bCASE (?!WHEN )/g;
 
 /** True if SQL, with its macros and lambdas expanded, may be too long to copy. */
-export function isLong(sql: string): boolean {
-  if (sql.length > copiedLengthMax) return true;
+export function isLong(sql: string, lengthMax: number = copiedLengthMax): boolean {
+  if (sql.length > lengthMax) return true;
   const [macroCount, doublingCount] = [macroCalls, doublings].map((pattern) => sql.match(pattern)?.length ?? 0);
-  return sql.length * macroCopies ** (macroCount ?? 0) * 2 ** (doublingCount ?? 0) > copiedLengthMax;
+  return sql.length * macroCopies ** (macroCount ?? 0) * 2 ** (doublingCount ?? 0) > lengthMax;
 }
 
 /** Functions that skip their other arguments unless the one at a position, `$`, meets a condition. A leading check for NULL needs no entry. */
@@ -129,24 +130,34 @@ const decidingArguments: Readonly<Record<string, readonly [position: number, con
   months_between: [2, "$ IS NOT NULL"],
 };
 
-/** A second long argument is copied up to this length, because one variable cannot guard another. */
+/** A second long argument is copied up to this length. */
 const secondLengthMax = 8000;
 
+interface CallSql {
+  /** The SQL of the arguments. It is empty for literals and lambdas. */
+  readonly args: readonly string[];
+  /** Returns the template with `variableAt` for its arguments. */
+  readonly shapeOf: () => string;
+  readonly lengthMax: number | undefined;
+}
+
 /**
- * Returns the long arguments of a call that must become variables, with their SQL. `shapeOf` returns the template with `variableAt` for its
- * arguments. If it starts by checking them for NULL, a value is computed only for the rows in which the check reaches it.
+ * Returns the long arguments of a call that must become variables, with their SQL. If the template starts by checking them for NULL, a value
+ * is computed only for the rows in which the check reaches it.
  */
 export function longArguments(
-  name: string,
-  args: readonly string[],
-  { shapeOf, subqueries }: { readonly shapeOf: () => string; readonly subqueries: () => readonly number[] },
+  { name, args: operands }: ResolvedCall,
+  { args, shapeOf, lengthMax }: CallSql,
 ): ReadonlyMap<number, string> {
   const lengthAt = (index: number): number => args[index]?.length ?? 0;
-  const long = [...args.keys()].filter((index) => isLong(args[index] ?? "")).sort((a, b) => lengthAt(b) - lengthAt(a));
+  const long = [...args.keys()]
+    .filter((index) => isLong(args[index] ?? "", lengthMax))
+    .sort((a, b) => lengthAt(b) - lengthAt(a));
   if (long.length === 0) return new Map();
   const shape = shapeOf();
   const uses = Map.groupBy(shape.match(/\btutti_once\d+\b/g) ?? [], (variable) => variable);
-  const copiesAll = callsMacro(shape) || shape.search(doublings) !== -1;
+  const isVariable = (index: number): boolean => args[index] === variableAt(index);
+  const copiesAll = [...args.keys()].some(isVariable) || callsMacro(shape) || shape.search(doublings) !== -1;
   const repeated = long.filter((index) => copiesAll || (uses.get(variableAt(index))?.length ?? 0) > 1);
   if (repeated.length === 0) return new Map();
   const bound = long.filter((index) => index === long[0] || index === repeated[0] || lengthAt(index) > secondLengthMax);
@@ -154,19 +165,28 @@ export function longArguments(
     shape,
   );
   const checked = Array.from(check?.[1]?.matchAll(/tutti_once(\d+)/g) ?? [], ([, index]) => Number(index));
+  const deciding = decidingArguments[name];
+  const guardsOf = (index: number): readonly (readonly [number, string])[] =>
+    neverFails(operands[index] as Resolved)
+      ? []
+      : checked
+          .slice(0, checked.includes(index) ? checked.indexOf(index) : undefined)
+          .filter((other) => operands[other]?.nullable === true)
+          .map((other): readonly [number, string] => [other, "$ IS NOT NULL"])
+          .concat(deciding === undefined || checked.includes(index) ? [] : [deciding])
+          .filter(([other]) => other !== index && lengthAt(other) > 0);
+  // One variable cannot guard another. Only the shorter of two arguments is copied, so that nested calls do not double.
+  const mayBind = (index: number, at: number): boolean =>
+    !guardsOf(index).some(([other]) => isVariable(other) || bound.slice(0, at).includes(other));
   const valueAt = (index: number): string => {
-    const deciding = decidingArguments[name];
-    const isReached = checked
-      .slice(0, checked.includes(index) ? checked.indexOf(index) : undefined)
-      .map((other): readonly [number, string] => [other, "$ IS NOT NULL"])
-      .concat(deciding === undefined || checked.includes(index) ? [] : [deciding])
-      .flatMap(([other, condition]) =>
-        other === index || bound.includes(other) || !args[other] || args[other] === variableAt(other)
-          ? []
-          : condition.replace("$", () => `${args[other]}`),
-      );
+    const isReached = guardsOf(index).flatMap(([other, condition]) =>
+      isVariable(other) ? [] : condition.replace("$", () => `${args[other]}`),
+    );
     return isReached.length === 0 ? `${args[index]}` : `CASE WHEN ${isReached.join(" AND ")} THEN ${args[index]} END`;
   };
   // The engine rejects a subquery in a lambda.
-  return new Map([...bound, ...subqueries()].map((index) => [index, valueAt(index)]));
+  const subqueries = [...operands.entries()].flatMap(([index, one]) =>
+    lengthAt(index) > 0 && !isVariable(index) && holdsSubquery(one) ? index : [],
+  );
+  return new Map([...bound.filter(mayBind), ...subqueries].map((index) => [index, valueAt(index)]));
 }

@@ -18,6 +18,9 @@ type Aggregate = Extract<ResolvedPlan, { kind: "aggregate" }>;
 /** Up to this many values, filters are faster. The engine has the same limit. */
 const filteredValuesMax = 20;
 
+/** The engine needs half a minute and gigabytes for this many filters. */
+export const filteredCellsMax = 1000;
+
 /** An aggregate of the rows in which `by` has a value. */
 interface Cell {
   readonly by: Resolved;

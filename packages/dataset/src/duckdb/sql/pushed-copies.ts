@@ -25,13 +25,14 @@ interface CompiledProjection {
 export class PushedCopies {
   /** Length of the most SQL that the engine may insert for one column. */
   insertedLength: number = 0;
-  readonly #hasFences: boolean;
+  /** A column gets a fence if the engine would insert more SQL for it. */
+  readonly #lengthMax: number;
   /** The nodes into which the engine may push a condition. */
   readonly #restricted: Set<ResolvedPlan> = new Set();
   readonly #lengths: Map<ResolvedPlan, readonly number[]> = new Map();
 
-  constructor(query: ResolvedPlan, { hasFences }: { readonly hasFences: boolean }) {
-    this.#hasFences = hasFences;
+  constructor(query: ResolvedPlan, lengthMax: number) {
+    this.#lengthMax = lengthMax;
     walkPlan(query, (top) => {
       const pending = conditionKinds.includes(top.kind) ? [top] : [];
       for (let node = pending.pop(); node !== undefined; node = pending.pop()) {
@@ -39,6 +40,19 @@ export class PushedCopies {
         this.#restricted.add(node);
       }
     });
+  }
+
+  /** True if the engine may push a condition into a node. */
+  isRestricted(plan: ResolvedPlan): boolean {
+    return this.#restricted.has(plan);
+  }
+
+  /** True if a filter reads a column that is too long for the engine to insert. */
+  hasHopelessFilter(): boolean {
+    const isHopeless = (node: ResolvedPlan): boolean =>
+      node.kind === "filter" &&
+      columnsIn([node.predicate]).some((index) => (this.#lengthsOf(node.input)[index] ?? 0) > pushedLengthMax);
+    return [...this.#restricted].some(isHopeless);
   }
 
   /** Returns the SQL of a projection's columns with their fences. */
@@ -76,14 +90,15 @@ export class PushedCopies {
     columns: readonly string[],
     lengthOf: (sql: string, index: number) => number,
   ): readonly string[] {
-    const lengths = columns.map(lengthOf);
+    const lengths = columns.map((sql, index) => Math.min(lengthOf(sql, index), Number.MAX_SAFE_INTEGER));
     const inserted = columns.map((sql, index) => (/^t\d+\.c\d+$/.test(sql) ? 0 : (lengths[index] ?? 0) - sql.length));
     if (this.#restricted.has(plan))
       this.insertedLength = inserted.reduce((a, b) => Math.max(a, b), this.insertedLength);
-    const isFenced = (index: number): boolean => this.#hasFences && (inserted[index] ?? 0) > copiedLengthMax;
+    const isFenced = (index: number): boolean => (inserted[index] ?? 0) > this.#lengthMax;
+    // Above a very long column, each one keeps its length and so gets a fence too. That stops a condition before it grows.
     this.#lengths.set(
       plan,
-      lengths.map((length, index) => (isFenced(index) ? 0 : length)),
+      lengths.map((length, index) => (this.#lengthMax <= copiedLengthMax && isFenced(index) ? 0 : length)),
     );
     return columns.map((sql, index) => (isFenced(index) ? withValues({ tutti_f: sql }, "tutti_f") : sql));
   }

@@ -5,17 +5,20 @@ import { createPrng, type Prng } from "@tutti/stdx";
 import { scaledSeeds } from "@tutti/testkit";
 import { describe, expect, it } from "vitest";
 import {
+  col,
   createContext,
+  expr,
   struct,
   t,
   udf,
+  when,
   type Context,
   type DataFrame,
   type DatasetError,
   type TableSink,
 } from "../../../src/index.ts";
 import { openWithFolder } from "../../open-with-folder.ts";
-import { upTo } from "./loops.ts";
+import { corrected, upTo, type AnyColumn } from "./loops.ts";
 
 const { tutti, directory } = await openWithFolder({ sqlDialect: "spark" });
 
@@ -163,6 +166,76 @@ describe("an expression with guarded operands", () => {
       else expect(long, expression).toEqual(short);
     }
     expect(outcomes.size).toBe(2);
+  });
+});
+
+describe("a value that the query does not need", () => {
+  const file = path.join(directory, "unneeded.csv");
+  writeFileSync(file, "town,other,text\ngood,1,1\nbad,2,x\n");
+  const columns = struct({ town: t.string.nullable(), other: t.string.nullable(), text: t.int.nullable() });
+  const rule = "if($ = '#', 'x', $)";
+  const ruled = (frame: DataFrame, count: number, { text = rule, name = "town" } = {}): DataFrame =>
+    upTo(count).reduce<DataFrame>((last) => last.withColumn(name, expr(text.replaceAll("$", name))), frame);
+  const rows = ruled(tutti.read.schema(columns).csv(file), 2);
+  const strings = tutti.read.csv(file);
+  const good = strings.select("town").filter("town = 'good'");
+  const town = upTo(7).reduce(corrected, col("town"));
+  const matched = upTo(7).reduce<AnyColumn>((last) => when(last.rlike("^#"), "x").otherwise(last), col("town"));
+  const listed = `nullif(if(town in (${upTo(400)
+    .map((at) => `'t${at}'`)
+    .join()}), '', town), other)`;
+  const long = (count: number, value: string): string =>
+    `if(concat('${"x".repeat(count)}', text) = '', null, ${value})`;
+  const pivot = (): DataFrame =>
+    tutti.sparkSql(`select * from :strings pivot (sum(int(text)) for other in (${upTo(22).join()}))`, { strings });
+  const aliases = upTo(7).map((at) => `if(m${at} = 0, 1, m${at}) as m${at + 1}`);
+
+  const queries: Readonly<Record<string, () => DataFrame>> = {
+    "rules in one column": () => rows.withColumn("town", town).filter("town <> 'bad'"),
+    "rules in the condition": () => rows.filter(town.ne("bad")),
+    "patterns in one column": () => rows.withColumn("town", matched).filter("town <> 'bad'"),
+    "a long argument in the condition": () => rows.filter(`${listed} <> 'bad'`),
+    "rules with patterns": () => ruled(rows, 10, { text: "if($ rlike '^#', 'x', $)" }).filter("town <> 'bad'"),
+    "a pattern after rules": () => ruled(rows, 10).filter("town rlike '^g'"),
+    "a condition on the other side of a join": () => good.join(ruled(rows, 10), "town"),
+    "many rules on another column": () =>
+      strings
+        .selectExpr("string(other) as other")
+        .join(ruled(ruled(rows, 6), 25, { name: "other" }), "other", "left")
+        .filter("town <> 'bad'"),
+    "a filter after a wide pivot": () => pivot().filter("town = 'good'"),
+    "one cell of a wide pivot": () => pivot().selectExpr("max(`1`)"),
+    "an alias that only a branch uses": () =>
+      tutti.sparkSql(
+        `select max(v) from (select int(text) as m0, ${aliases.join()}, if(town = 'good', m7, 0) as v from :strings)`,
+        { strings },
+      ),
+    "a NULL in another long argument": () =>
+      strings.selectExpr(`max(lpad(${long(9000, "nullif(town, 'bad')")}, ${long(9000, "int(text)")}, '0'))`),
+    "a NULL in a shorter long argument": () =>
+      strings.selectExpr(`max(lpad(${long(9000, "nullif(town, 'bad')")}, ${long(9900, "int(text)")}, '0'))`),
+    "a NULL in a random argument": () =>
+      strings.selectExpr(`max(lpad(if(rand() > 2 or town = 'bad', null, town), ${long(3000, "int(text)")}, '0'))`),
+  };
+
+  it.each(Object.entries(queries))("fails neither a result nor an iterator, with %s", async (_, query) => {
+    const streamed: unknown[] = [];
+    expect(await query().collect()).toHaveLength(1);
+    for await (const row of query()) streamed.push(row);
+    expect(streamed).toHaveLength(1);
+  });
+
+  it("does not fail an iterator with a pattern and a filter in each of 40 rounds", async () => {
+    const text = "if($ rlike '^#', 'x', $)";
+    const kept = upTo(40).reduce<DataFrame>((last) => ruled(last, 1, { text }).filter("town <> 'bad'"), rows);
+    const streamed: unknown[] = [];
+    for await (const row of kept) streamed.push(row);
+    expect(streamed).toHaveLength(1);
+  });
+
+  it("fails a query with a hundred rules and a join if it is needed", async () => {
+    const joined = strings.selectExpr("string(other) as other").join(ruled(rows, 100), "other", "left");
+    expect(await outcomeOf(joined.filter("town <> 'good'"))).toBe("invalid-cast");
   });
 });
 
