@@ -2,6 +2,7 @@ import { inspect } from "node:util";
 import { deserialize, serialize } from "node:v8";
 import { isError, withoutCode } from "@tutti/stdx";
 import { RuntimeError, type RuntimeErrorCode } from "../runtime-error.ts";
+import { mapStack } from "../shipping/closure/vite-stacks.ts";
 import type { PortableError } from "./thread-messages.ts";
 
 /** Longer chains of causes are cut, because they may be cyclic. */
@@ -74,7 +75,7 @@ export function reviveError(ported: PortableError): Error {
   const error = construct(ported);
   if (error.name !== ported.name)
     Object.defineProperty(error, "name", { value: ported.name, writable: true, configurable: true });
-  if (ported.stack !== undefined) error.stack = ported.stack;
+  if (ported.stack !== undefined) error.stack = mapStack(ported.stack);
   if (ported.code !== undefined && !(error instanceof RuntimeError)) Object.assign(error, { code: ported.code });
   for (const [name, bytes] of ported.fields ?? []) {
     Object.defineProperty(error, name, { value: fieldOf(bytes), writable: true, enumerable: true, configurable: true });

@@ -5,6 +5,7 @@ import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { runInThisContext } from "node:vm";
 import type { CompiledModule, CompiledModules } from "./graph.ts";
+import { markedUrl } from "./vite-stacks.ts";
 
 type Exports = Record<string, unknown>;
 type Import = (specifier: string, importer: string) => Promise<unknown>;
@@ -79,7 +80,7 @@ async function evaluate(url: string, { source, imports }: CompiledModule, load: 
   };
   const parameters = viteHead.exec(source)?.[1]?.split(",") ?? [];
   try {
-    const run = runInThisContext(source, { filename }) as (...values: unknown[]) => Promise<void>;
+    const run = runInThisContext(source, { filename: markedUrl(url) }) as (...values: unknown[]) => Promise<void>;
     await run(...parameters.map((name) => context[name.trim()]));
   } catch (thrown) {
     state.failure = { thrown };

@@ -5,7 +5,7 @@ import { promisify } from "node:util";
 import { expect, test } from "vitest";
 import { writeFolder } from "../project/write-folder.ts";
 
-test("under vitest, threads load modules that only Vite can compile", async () => {
+test("under vitest, threads load modules that only Vite can compile, and stacks have the lines of their sources", async () => {
   const vitest = path.dirname(createRequire(import.meta.url).resolve("vitest/package.json"));
   const cwd = writeFolder({
     "package.json": '{ "type": "module" }',
@@ -41,6 +41,33 @@ test("under vitest, threads load modules that only Vite can compile", async () =
         await expect(executor.submit(() => fetcher())).rejects.toThrow("vi.mock");
         await expect(executor.submit(() => sender())).rejects.toThrow("vi.mock");
       });`,
+    "lib/fail.ts": `export enum Level { Low, High }
+      export function fail(level: Level): never {
+
+        // The compiler drops this line.
+        throw new Error(String(level));
+      }`,
+    "lib/plain.ts": `export function failPlainly(text: string): never {
+
+        throw new Error(text);
+      }`,
+    "stack.test.ts": `import { createExecutor } from "@tutti/runtime";
+      import { expect, test } from "vitest";
+      import { fail, Level } from "./lib/fail";
+      import { failPlainly } from "./lib/plain.ts";
+      const placesIn = (error: Error) => error.stack.match(/[\\w.]+\\.ts:\\d+/g).filter((one) => /^(?:fail|plain|stack)/.test(one));
+      const inline = (kind: number): void => {
+        type Dropped = 1;
+
+        if (kind === 0) throw new Error("inline");
+        if (kind === 1) fail(Level.High);
+        failPlainly("plain");
+      };
+      test("lines of stacks", async () => {
+        await using executor = createExecutor({ threads: 1 });
+        const errors = await Promise.all([0, 1, 2].map((kind) => executor.submit(inline, kind).catch(({ cause }) => cause)));
+        expect(errors.map(placesIn)).toEqual([["stack.test.ts:9"], ["fail.ts:5", "stack.test.ts:10"], ["plain.ts:3", "stack.test.ts:11"]]);
+      });`,
     "pool.test.ts": `import { createExecutor } from "@tutti/runtime";
       import { expect, test } from "vitest";
       import { Box, four, twice } from "./lib";
@@ -58,5 +85,5 @@ test("under vitest, threads load modules that only Vite can compile", async () =
     cwd,
     env,
   });
-  expect(stdout).toMatch(/Tests +2 passed/);
+  expect(stdout).toMatch(/Tests +3 passed/);
 });
