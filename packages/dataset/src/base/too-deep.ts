@@ -9,7 +9,8 @@ export function isStackOverflow(thrown: unknown): boolean {
 export function frameTooDeep(cause: unknown): DatasetError {
   const what =
     "the query plan or one of its expressions is nested too deeply; " +
-    "call cache() after every few hundred operations, so that later ones start from the cached rows";
+    "call cache() after every few hundred operations, so that later ones start from the cached rows; " +
+    "within one expression, chain when() instead of nesting it, and declare a deeply nested value of a file as a string";
   return new DatasetError("invalid-plan", what, { cause });
 }
 
