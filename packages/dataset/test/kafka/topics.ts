@@ -1,4 +1,6 @@
+import assert from "node:assert/strict";
 import { Admin, Producer } from "@platformatic/kafka";
+import { eventually } from "@tutti/testkit";
 import type { KafkaCluster } from "@tutti/testkit/kafka";
 
 /** Everything that a check needs. */
@@ -25,12 +27,24 @@ export function openTopics(servers: string): Topics {
   const producer = new Producer({ ...options, idempotent: true });
   return {
     async create(topic, partitions, configs = {}) {
-      await admin.createTopics({
+      const [created] = await admin.createTopics({
         topics: [topic],
         partitions,
         replicas: -1,
         configs: Object.entries(configs).map(([name, value]) => ({ name, value })),
       });
+      // Each broker learns of the topic some time after the controller has answered.
+      for (const broker of options.bootstrapBrokers) {
+        const one = new Admin({ ...options, bootstrapBrokers: [broker], retries: 0 });
+        try {
+          await eventually(async () => {
+            const { topics } = await one.metadata({ topics: [topic], forceUpdate: true, autocreateTopics: false });
+            assert.equal(topics.get(topic)?.id, created?.id);
+          });
+        } finally {
+          await one.close();
+        }
+      }
     },
     async remove(topic) {
       await admin.deleteTopics({ topics: [topic] });
