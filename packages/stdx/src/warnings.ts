@@ -14,6 +14,7 @@ export const warningCodes = [
   "TUTTI_PORTABILITY",
   "TUTTI_PERFORMANCE",
   "TUTTI_COPIED_ROWS",
+  "TUTTI_REPEATED_PLAN",
   "TUTTI_AMBIGUOUS_INPUT",
   "TUTTI_UNEXPECTED_OUTPUT",
   "TUTTI_OPERATION",
@@ -32,10 +33,7 @@ export interface Warning {
 
 export type WarningSink = (warning: Warning) => void;
 
-/**
- * Holds the sink of the current asynchronous context. It is global, because each package bundles its own copy of this module, and
- * because functions that are sent to threads must not capture it.
- */
+/** Holds the current sink. It is global, because each package bundles this module, and functions for threads must not capture it. */
 const sinks: unique symbol = Symbol.for("tutti.warningSink");
 type Holder = { [sinks]?: AsyncLocalStorage<WarningSink | undefined> };
 

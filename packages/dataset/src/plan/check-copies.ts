@@ -1,3 +1,4 @@
+import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import type { ResolvedPlan } from "./resolved-plan.ts";
 import { foldPlan, inputsOf, subqueriesOf } from "./walk-plan.ts";
@@ -14,6 +15,11 @@ const copiesMax = 100_000;
 const readersMax = 16_384;
 /** The engine needs over 100 GB for more copies, however few readers each node has. */
 const flatCopiesMax = 3_000_000;
+
+/** The engine needs seconds for more readers of one node. */
+const quickReadersMax = 1024;
+
+const remedy = "if a loop uses a frame twice in each round, call cache() on it there";
 
 /** Returns how often each node of a plan is read. */
 export function readCountsOf(plan: ResolvedPlan, keyOf?: SharedKey): ReadonlyMap<ResolvedPlan, number> {
@@ -48,8 +54,13 @@ export function checkCopies(plan: ResolvedPlan, keyOf?: SharedKey): void {
   if (!hasTooManyCopies(plan, keyOf)) return;
   const what =
     "the query reads the same frames again and again, so that it has more copies of its operators than the engine can plan";
-  throw new DatasetError(
-    "invalid-plan",
-    `${what}; if a loop uses a frame twice in each round, call cache() on it there`,
-  );
+  throw new DatasetError("invalid-plan", `${what}; ${remedy}`);
+}
+
+/** Warns of a plan that is slow by its copies. The engine ignores interrupts while it plans, so the program would seem to hang. */
+export function warnOfCopies(plan: ResolvedPlan, keyOf: SharedKey): void {
+  const most = [...readCountsOf(plan, keyOf).values()].reduce((a, b) => Math.max(a, b));
+  if (most <= quickReadersMax) return;
+  const what = `the query reads one frame ${most} times, so the engine may plan it for long, and cannot be stopped meanwhile`;
+  warnOnce("TUTTI_REPEATED_PLAN", `${what}; ${remedy}`);
 }

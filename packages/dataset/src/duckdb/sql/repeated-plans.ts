@@ -6,7 +6,13 @@ import { sizeOf, someExpression } from "../../plan/walk-expression.ts";
 import { expressionsOf, foldPlan, inputsOf, isUnionAll, subqueriesOf, walkPlan } from "../../plan/walk-plan.ts";
 import { keyOf, plainKeySizeMax } from "../../plan/expression-key.ts";
 import { holdsSubquery } from "../../plan/rules/merge-projects.ts";
-import { cautiousCopiesMax, checkCopies, copyCountOf, hasTooManyCopies } from "../../plan/check-copies.ts";
+import {
+  cautiousCopiesMax,
+  checkCopies,
+  copyCountOf,
+  hasTooManyCopies,
+  warnOfCopies,
+} from "../../plan/check-copies.ts";
 
 /**
  * Returns the nodes that a plan reads more than once, and that the engine should compute once. Equal ones have the same number.
@@ -20,11 +26,11 @@ export function repeatedPlans(plan: ResolvedPlan, onExtraRows?: () => void): Rea
   const copyCount = copyCountOf(plan, (node) => repeated.get(node));
   if (copyCount <= cautiousCopiesMax) return repeated;
   const mayCopy = !hasTooManyCopies(plan, (node) => repeated.get(node));
-  if (mayCopy && onExtraRows === undefined) return repeated;
-  const all = sharedNodes(plan, () => true);
-  checkCopies(plan, (node) => all.get(node));
+  const shared = mayCopy && onExtraRows === undefined ? repeated : sharedNodes(plan, () => true);
+  checkCopies(plan, (node) => shared.get(node));
+  warnOfCopies(plan, (node) => shared.get(node));
   if (mayCopy) onExtraRows?.();
-  return all;
+  return shared;
 }
 
 function sharedNodes(plan: ResolvedPlan, mayShare: (node: ResolvedPlan) => boolean): ReadonlyMap<ResolvedPlan, number> {

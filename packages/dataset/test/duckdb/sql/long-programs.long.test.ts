@@ -2,7 +2,20 @@ import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { createPrng } from "@tutti/stdx";
 import { describe, expect, it } from "vitest";
-import { col, collectList, count, first, lit, max, rand, sum, t, when, type DataFrame } from "../../../src/index.ts";
+import {
+  col,
+  collectList,
+  count,
+  createContext,
+  first,
+  lit,
+  max,
+  rand,
+  sum,
+  t,
+  when,
+  type DataFrame,
+} from "../../../src/index.ts";
 import { openWithFolder } from "../../open-with-folder.ts";
 import { corrected, upTo, type AnyColumn } from "./loops.ts";
 
@@ -178,6 +191,15 @@ describe("a frame that is united with itself in a loop", () => {
   it("fails at once, and names cache()", async () => {
     const united = upTo(40).reduce<DataFrame>((last) => last.union(last), tutti.rangeFrame(1));
     await expect(united.count()).rejects.toThrow(/^\[invalid-plan\].*cache\(\)/);
+  });
+
+  it("warns before the engine plans it for long, but not with cache()", async () => {
+    await using strict = createContext({ failOnWarnings: ["TUTTI_REPEATED_PLAN"] });
+    const united = (rounds: number, then = (frame: DataFrame) => frame): DataFrame =>
+      upTo(rounds).reduce<DataFrame>((last) => then(last.union(last)), strict.rangeFrame(1));
+    await expect(united(11).count()).rejects.toThrow(/cache\(\)/);
+    expect(await united(6).count()).toBe(64);
+    expect(await united(11, (frame) => frame.cache()).count()).toBe(2048);
   });
 });
 
