@@ -48,8 +48,8 @@ const checks: Readonly<Record<string, Check>> = {
   },
 
   async "records keep bytes, missing keys, headers, times and deletions"({ tutti, kafka, topics }) {
-    await topics.create("records", 1);
-    await topics.create("copies", 1);
+    // The records are older than the default retention, which a broker applies at any moment.
+    for (const topic of ["records", "copies"]) await topics.create(topic, 1, { "retention.ms": "-1" });
     const header = t.struct({ key: t.string, value: t.binary.nullable() });
     const Record = struct({
       key: t.binary.nullable(),
