@@ -1,4 +1,7 @@
-// Loaded into each instance by soak-shop.ts. At SIGUSR2, it collects the garbage, and logs the heap and the CPU time.
+// Loaded into each instance by soak-shop.ts. At SIGUSR2, it collects the garbage, and logs the heap, the CPU time and the number of
+// entries in DuckDB's eviction queues, which the engine does not count as its memory.
+import { createRequire, Module } from "node:module";
+import path from "node:path";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 
@@ -6,11 +9,54 @@ import { runInNewContext } from "node:vm";
 setFlagsFromString("--expose-gc");
 const collectGarbage = runInNewContext("gc") as () => void;
 
-process.on("SIGUSR2", () => {
+/** The calls of DuckDB's addon that this file needs. Its objects are opaque. */
+interface Addon {
+  open: (...args: unknown[]) => Promise<object>;
+  close_sync: (database: object) => void;
+}
+interface EngineApi {
+  readonly DuckDBInstance: new (database: object) => {
+    connect(): Promise<{ runAndReadAll(sql: string): Promise<{ getRows(): unknown[][] }>; closeSync(): void }>;
+  };
+}
+
+const requireInstalled = createRequire(path.resolve("package.json"));
+const addonFile = requireInstalled.resolve("@duckdb/node-bindings");
+const addon = requireInstalled(addonFile) as Addon;
+const databases = new Set<object>();
+const tracking: Addon = {
+  async open(...args) {
+    const database = await addon.open(...args);
+    databases.add(database);
+    return database;
+  },
+  close_sync(database) {
+    databases.delete(database);
+    addon.close_sync(database);
+  },
+};
+// The functions of the addon are read-only, so its users get an object that inherits from it.
+Object.setPrototypeOf(tracking, addon);
+requireInstalled.cache[addonFile] = Object.assign(new Module(addonFile), { exports: tracking, loaded: true });
+
+async function queuedIn(database: object): Promise<number> {
+  const { DuckDBInstance } = requireInstalled("@duckdb/node-api") as EngineApi;
+  const connection = await new DuckDBInstance(database).connect();
+  const result = await connection.runAndReadAll("SELECT sum(approximate_size) FROM duckdb_eviction_queues()");
+  connection.closeSync();
+  return Number(result.getRows()[0]?.[0]);
+}
+
+async function report(): Promise<void> {
+  // Later databases belong to scripts, and end with them.
+  const [first] = databases;
+  const queued = first === undefined ? 0 : await queuedIn(first);
   collectGarbage();
   // Only the second collection subtracts the buffers that the first has freed.
   collectGarbage();
   const { user, system } = process.cpuUsage();
   const { heapUsed, external } = process.memoryUsage();
-  console.error(`usage ${heapUsed} ${external} ${user + system}`);
-});
+  console.error(`usage ${heapUsed} ${external} ${user + system} ${queued}`);
+}
+
+process.on("SIGUSR2", () => void report());

@@ -9,7 +9,7 @@ import { createTally, eventually } from "@tutti/testkit";
 import { Customers } from "./customers.ts";
 import { installShop, type Instance, startShop, streamingInstance, writeLogs } from "./shop-processes.ts";
 
-type Sample = Readonly<Record<"heap" | "external" | "resident" | "handles" | "cpuMs", number>>;
+type Sample = Readonly<Record<"heap" | "external" | "resident" | "handles" | "queued" | "cpuMs", number>>;
 
 async function sampleOf(instance: Instance): Promise<Sample> {
   const { megabytes: resident, handleCount: handles } = instance.usage();
@@ -18,8 +18,8 @@ async function sampleOf(instance: Instance): Promise<Sample> {
   const line = await eventually(
     () => instance.log.slice(from).find((one) => one.startsWith("usage ")) ?? assert.fail("no usage in the log"),
   );
-  const [, heap = NaN, external = NaN, cpuMicros = NaN] = line.split(" ").map(Number);
-  return { heap: heap / 2 ** 20, external: external / 2 ** 20, resident, handles, cpuMs: cpuMicros / 1000 };
+  const [, heap = NaN, external = NaN, cpuMicros = NaN, queued = NaN] = line.split(" ").map(Number);
+  return { heap: heap / 2 ** 20, external: external / 2 ** 20, resident, handles, queued, cpuMs: cpuMicros / 1000 };
 }
 
 const minutes = Number(parseArgs({ options: { minutes: { type: "string", default: "100" } } }).values.minutes);
@@ -32,7 +32,9 @@ const instances = [...new Set([await streamingInstance(shop), ...shop.instances]
 for (const instance of instances) await instance.untilHealthy();
 const customers = new Customers(shop, 1);
 
-console.log("| minute | orders | heap, MiB | buffers, MiB | resident, MiB | handles | files | CPU ms for each order |");
+console.log(
+  "| minute | orders | heap, MiB | buffers, MiB | resident, MiB | handles | eviction queues | files | CPU ms for each order |",
+);
 const moments: (readonly Sample[])[] = [];
 for (let before = { cpuMs: 0, count: 0 }; moments.length < 10;) {
   await sleep(minutes * 6000);
@@ -42,7 +44,7 @@ for (let before = { cpuMs: 0, count: 0 }; moments.length < 10;) {
   const cells = [
     (minutes * moments.length) / 10,
     now.count,
-    ...(["heap", "external", "resident", "handles"] as const).map((name) =>
+    ...(["heap", "external", "resident", "handles", "queued"] as const).map((name) =>
       samples.map((one) => Number(one[name].toFixed(1))).join(", "),
     ),
     // The streams remove directories meanwhile.
