@@ -47,6 +47,13 @@ class DeleteManifestWriter(manifest.ManifestWriterV2):
     def content(self):
         return manifest.ManifestContent.DELETES
 
+    def _with_partition(self, format_version):
+        """pyiceberg declares the equality ids as longs. The specification has ints, and Java reads only those."""
+        ids = types.NestedField(135, "equality_ids", types.ListType(136, types.IntegerType(), True), required=False)
+        fields = super()._with_partition(format_version).find_type("data_file").fields
+        data_file = types.StructType(*[ids if field.field_id == ids.field_id else field for field in fields])
+        return manifest.manifest_entry_schema_with_data_file(format_version, data_file)
+
 
 def add_deletes(table, content, partition, columns):
     """Adds a delete file to the current snapshot. pyiceberg has no operation that writes one. Equality deletes are a list of rows."""
