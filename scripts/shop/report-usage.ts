@@ -23,11 +23,12 @@ interface EngineApi {
 const requireInstalled = createRequire(path.resolve("package.json"));
 const addonFile = requireInstalled.resolve("@duckdb/node-bindings");
 const addon = requireInstalled(addonFile) as Addon;
-const databases = new Set<object>();
+/** The open databases, with the times of their opening. */
+const databases = new Map<object, number>();
 const tracking: Addon = {
   async open(...args) {
     const database = await addon.open(...args);
-    databases.add(database);
+    databases.set(database, performance.now());
     return database;
   },
   close_sync(database) {
@@ -48,9 +49,9 @@ async function queuedIn(database: object): Promise<number> {
 }
 
 async function report(): Promise<void> {
-  // Later databases belong to scripts, and end with them.
-  const [first] = databases;
-  const queued = first === undefined ? 0 : await queuedIn(first);
+  // A young database may belong to a script, which closes it at any moment.
+  const lasting = [...databases].filter(([, openedMs]) => performance.now() - openedMs > 10_000);
+  const queued = (await Promise.all(lasting.map(([one]) => queuedIn(one)))).reduce((sum, count) => sum + count, 0);
   collectGarbage();
   // Only the second collection subtracts the buffers that the first has freed.
   collectGarbage();
