@@ -1,4 +1,5 @@
 import { createRequire } from "node:module";
+import { forgetWarnings } from "@tutti/stdx";
 import { collectWarnings } from "@tutti/testkit";
 import { Table, tableFromIPC, tableToIPC } from "apache-arrow";
 import { afterAll, expect, test } from "vitest";
@@ -106,6 +107,7 @@ test("a program with its own copy of apache-arrow gets tables of that copy", asy
 });
 
 test("JSON.stringify of a frame warns, and starts no query that could fail unobserved", async () => {
+  forgetWarnings();
   const missing = tutti.read.csv("no-such-file.csv");
   const warnings = await collectWarnings(() => expect(JSON.stringify({ rows: missing })).toBe('{"rows":{}}'));
   expect(warnings).toEqual([expect.stringContaining("await frame.collectJson()")]);
