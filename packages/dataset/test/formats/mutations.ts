@@ -62,6 +62,9 @@ export function testMutations(
     for (const damaged of mutations(bytes, count)) {
       const got = await decode(format, damaged).catch(() => undefined);
       if (got === undefined) continue;
+      // Avro has no footer, so a file that is cut behind a sync marker is valid.
+      if (format === "avro" && damaged.length < bytes.length && damaged.subarray(-16).equals(bytes.subarray(-16)))
+        continue;
       // Only a workbook has checksums for all its bytes.
       if (kept === "rows") expect(got.rows).toEqual(expected);
       else if (!got.hasWarned) expect(got.rows.length).toBe(expected.length);
@@ -108,6 +111,15 @@ export function testMutations(
     expect((await decode("excel", archive)).rows).toHaveLength(rows.length);
     archive[archive.lastIndexOf("PK\x01\x02")] = 0;
     await expect(decode("excel", archive)).rejects.toThrow("truncated or damaged");
+  });
+
+  test("the header of an Avro file cannot announce more entries than the file has", async () => {
+    const bytes = await flat.write.toBuffer("avro");
+    // The number of entries follows the magic number. These are 2^30 and 2^48.
+    for (const count of ["8080808008", "8080808080808001"]) {
+      const damaged = Buffer.concat([bytes.subarray(0, 4), Buffer.from(count, "hex"), bytes.subarray(5)]);
+      await expect(decode("avro", damaged)).rejects.toThrow("truncated or damaged");
+    }
   });
 
   test("the lengths in the footer of an Arrow file must be those of its messages", async () => {

@@ -14,7 +14,7 @@ import snappy from "snappyjs";
 const magic = Buffer.from("Obj\x01");
 const syncBytes = 16;
 const blockBytesMax = 1024 * 1024 * 1024;
-const metadataType = { type: "map", values: "bytes" };
+const metadataCodec = avroCodec({ type: "map", values: "bytes" });
 
 interface Compression {
   readonly compress: (block: Buffer) => Buffer;
@@ -50,7 +50,7 @@ const damaged = (): Error => new Error("the Avro file is truncated or damaged; w
 export const avroFormat: RowFormat = {
   async open(file) {
     const compile = await loadAvro();
-    const header = await readHeader(file, compile(metadataType));
+    const header = await readHeader(file, compile(metadataCodec.wire));
     const schema = JSON.parse(header.schemaText) as AvroSchema;
     const stored = avroCodec(schema);
     // Values that are no records are one column.
@@ -70,8 +70,11 @@ export const avroFormat: RowFormat = {
     const codec = avroCodec(avroSchema);
     const [wire, long, sync] = [compile(codec.wire), compile("long"), randomBytes(syncBytes)];
     const name = { none: "null", gzip: "deflate", snappy: "snappy", zstd: "zstandard" }[compression];
-    const metadata = { "avro.schema": Buffer.from(JSON.stringify(avroSchema)), "avro.codec": Buffer.from(name) };
-    yield Buffer.concat([magic, compile(metadataType).toBuffer(metadata), sync]);
+    const metadata = new Map([
+      ["avro.schema", Buffer.from(JSON.stringify(avroSchema))],
+      ["avro.codec", Buffer.from(name)],
+    ]);
+    yield Buffer.concat([magic, compile(metadataCodec.wire).toBuffer(metadataCodec.encode(metadata)), sync]);
     const build = objectBuilder(schema.map((field) => field.name));
     for await (const { columns, rowCount } of batches) {
       const rows = build(columns, rowCount);
@@ -93,6 +96,16 @@ interface Decoder {
   readonly long: WireType;
 }
 
+/** The offset is negative if the value does not end within the bytes. */
+function decodeAt(type: WireType, bytes: Buffer, at: number): { readonly value: unknown; readonly offset: number } {
+  try {
+    return type.decode(bytes, at);
+  } catch (thrown) {
+    if (thrown instanceof RangeError) return { value: undefined, offset: -1 };
+    throw thrown;
+  }
+}
+
 async function* readBlocks(
   { reader, bytes }: FormatFile,
   header: Header,
@@ -109,7 +122,7 @@ async function* readBlocks(
     const content = header.compression.decompress(block.subarray(0, -syncBytes));
     let [rows, position] = [[] as object[], 0];
     for (let left = Number(count.value); left > 0; left -= 1) {
-      const { value, offset } = wire.decode(content, position) as { value: unknown; offset: number };
+      const { value, offset } = decodeAt(wire, content, position);
       if ((position = offset) < 0) throw damaged();
       if (rows.push(codec.decode(value) as object) < 4096 && left > 1) continue;
       yield rows;
@@ -129,7 +142,7 @@ let headerType: WireType | undefined;
 export async function* plainRecords(name: string, content: Buffer): AsyncGenerator<readonly object[]> {
   const read = (at: number, length: number): Promise<Buffer> => Promise.resolve(content.subarray(at, at + length));
   const file = { name, bytes: content.length, reader: { read, close: () => Promise.resolve() }, signal: undefined };
-  const header = await readHeader(file, (headerType ??= (await loadAvro())(metadataType)));
+  const header = await readHeader(file, (headerType ??= (await loadAvro())(metadataCodec.wire)));
   const compile = plainDecoders.has(header.schemaText) ? undefined : await loadAvro();
   // Another file may have compiled the schema meanwhile.
   if (compile !== undefined && !plainDecoders.has(header.schemaText)) {
@@ -155,12 +168,13 @@ async function readHeader({ name, reader, bytes }: FormatFile, type: WireType): 
     const start = await reader.read(0, Math.min(length, bytes));
     if (!start.subarray(0, magic.length).equals(magic))
       throw otherFormatError(name, start) ?? new Error("the file is not in Avro format");
-    const { value, offset } = type.decode(start, magic.length) as { value: Record<string, Buffer>; offset: number };
+    const { value, offset } = decodeAt(type, start, magic.length);
     if (offset < 0 || offset + syncBytes > start.length) {
       if (length >= Math.min(bytes, blockBytesMax)) throw damaged();
       continue;
     }
-    const keys = Object.fromEntries(Object.entries(value).map(([key, one]) => [key, String(one)]));
+    const metadata = metadataCodec.decode(value) as Map<string, Uint8Array>;
+    const keys = Object.fromEntries(Array.from(metadata, ([key, one]) => [key, String(Buffer.from(one))]));
     const compression = compressions[keys["avro.codec"] ?? "null"];
     if (compression === undefined)
       throw new Error(
