@@ -2,8 +2,9 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import { PassThrough } from "node:stream";
 import { text } from "node:stream/consumers";
-import { setImmediate as nextTurn } from "node:timers/promises";
 import { isDeepStrictEqual, inspect } from "node:util";
+import { forgetWarnings } from "@tutti/stdx";
+import { collectWarnings } from "@tutti/testkit";
 import { openTopics } from "@tutti/topics";
 import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
@@ -132,6 +133,7 @@ const limits: readonly (readonly [
   [/avro/i, hasKey(({ kind }) => kind !== "string"), "does not support the type"],
   [/ and /, hasKey(has("binary")), "binary and nested keys"],
   [/^toJson/, hasKey(has("timestamp")), "keys are local times"],
+  [/^toJson/, hasKey(has("binary")), "invalid UTF8"],
   [/parquet|avro/i, has("interval"), "must not be negative", "extremes"],
   [/avro|excel/i, has("interval", "timestamp", "timestampNtz"), "truncated to milliseconds", "extremes"],
   [/^(writeKafka|Writable)/, has("float", "double"), "NaN or infinity", "extremes"],
@@ -154,8 +156,6 @@ interface Coverage {
   readonly nestedCount: number;
 }
 
-const warnings: string[] = [];
-process.on("warning", ({ message }) => void warnings.push(message));
 const guide = readFileSync(new URL("../../../../docs/guide/formats.md", import.meta.url), "utf8");
 
 /** Defines a test for each path. The types without limits share one frame, because a query costs more than a column. */
@@ -196,8 +196,11 @@ export async function testRoundTrips({ timeZone, seed, nestedCount }: Coverage):
       const held = types.filter((type) => limitsOf(type).every((limit) => limit[3] === "extremes"));
       expect(await faultsOf(held, isPlain)).toEqual([]);
       for (const type of types.filter((one) => limitsOf(one).length > 0)) {
-        const faults = await faultsOf([type], () => false).catch((error: Error) => [error.message]);
-        await nextTurn();
+        let faults: readonly string[] = [];
+        forgetWarnings();
+        const warnings = await collectWarnings(async () => {
+          faults = await faultsOf([type], () => false).catch((error: Error) => [error.message]);
+        });
         const isListed = limitsOf(type).some(
           ([, , message]) => guide.includes(message) && [...faults, ...warnings].some((one) => one.includes(message)),
         );
