@@ -19,7 +19,7 @@ import { filteredCellsMax, pivotPlanOf } from "./pivot-plan.ts";
 import { joinConditions } from "../../plan/analyze/resolve-call.ts";
 import { columnsIn } from "../../plan/input-columns.ts";
 import { checkLambdas } from "./check-lambdas.ts";
-import { isEarlyFilter, withEarlyFilters, type EarlyFilters } from "./early-filters.ts";
+import { withEarlyFilters, type EarlyFilters } from "./early-filters.ts";
 import { emptySql } from "./exchange-columns.ts";
 import { PushedCopies, pushedLengthMax, quickLengthMax } from "./pushed-copies.ts";
 import { cautiousCopiesMax, checkCopies, copyCountOf } from "../../plan/check-copies.ts";
@@ -117,7 +117,7 @@ function withFences(
 ): string {
   const [repeated, copies] = [repeatedOf(query), new PushedCopies(query, Infinity)];
   const shortcuts = new Shortcuts(query, { isCautious: false });
-  const plain = compile(new PlanCompiler(leaves, { repeated, copies, shortcuts, guards: new Map() }), query);
+  const plain = compile(new PlanCompiler(leaves, { repeated, copies, shortcuts }), query);
   const isSlow = copies.insertedLength > quickLengthMax;
   const mayCopy = repeated.size === 0 || copyCountOf(query) <= cautiousCopiesMax;
   const staysShared = (node: ResolvedPlan): boolean => repeated.has(node) && (isMaterialized(node) || !mayCopy);
@@ -126,7 +126,7 @@ function withFences(
   if (isRisky) onExtraRows?.();
   const isCautious = isRisky && onExtraRows === undefined;
   if (early === undefined && !isCautious) return plain;
-  const { plan = query, ofLeaves: guards = new Map() } = early ?? {};
+  const plan = early?.plan ?? query;
   // With a hopeless filter the query needs fences in any case, so they may as well keep it quick.
   const cautiousLengthMax = copies.hasHopelessFilter() ? quickLengthMax : pushedLengthMax;
   const lengthMax = isCautious ? cautiousLengthMax : isSlow ? copiedLengthMax : Infinity;
@@ -134,7 +134,7 @@ function withFences(
     repeated: repeatedOf(plan),
     copies: new PushedCopies(plan, lengthMax),
     shortcuts: new Shortcuts(plan, { isCautious }),
-    guards,
+    early,
   };
   return compile(new PlanCompiler(leaves, remedies), plan);
 }
@@ -143,7 +143,7 @@ interface Remedies {
   readonly repeated: Repeated;
   readonly copies: PushedCopies;
   readonly shortcuts: Shortcuts;
-  readonly guards: EarlyFilters["ofLeaves"];
+  readonly early?: EarlyFilters | undefined;
 }
 
 type SqlPlan = Extract<ResolvedPlan, { kind: "sql" }>;
@@ -154,15 +154,15 @@ class PlanCompiler {
   readonly #defined: Set<string> = new Set();
   readonly #leaves: LeafCompiler;
   readonly #repeated: Repeated;
-  readonly #guards: Remedies["guards"];
+  readonly #early: EarlyFilters | undefined;
   readonly #copies: PushedCopies;
   readonly #shortcuts: Shortcuts;
   readonly #isWide: boolean;
   #aliasCount: number = 0;
 
-  constructor(leaves: LeafCompiler, { repeated, copies, shortcuts, guards }: Remedies) {
+  constructor(leaves: LeafCompiler, { repeated, copies, shortcuts, early }: Remedies) {
     this.#shortcuts = shortcuts;
-    this.#guards = guards;
+    this.#early = early;
     this.#copies = copies;
     this.#leaves = leaves;
     this.#repeated = repeated;
@@ -269,7 +269,7 @@ class PlanCompiler {
   }
 
   #guardOf(leaf: ResolvedPlan): LeafGuard | undefined {
-    const conditions = this.#guards.get(leaf);
+    const conditions = this.#early?.ofLeaves.get(leaf);
     if (conditions === undefined) return undefined;
     return (columns) => {
       const usable = conditions.filter((one) => columnsIn([one]).every((index) => columns[index] !== undefined));
@@ -301,8 +301,9 @@ class PlanCompiler {
 
   /** Writes a chain of ANDs without nesting it, which the engine parses faster. */
   #condition(node: ResolvedPlan, condition: Resolved, scope: ExpressionScope): string {
+    const isEarly = this.#early?.added.has(node) === true;
     return conjunctsOf(condition)
-      .map((one) => (isEarlyFilter(node) ? compileExpression(one, scope) : this.#shortcuts.compilePushable(one, scope)))
+      .map((one) => (isEarly ? compileExpression(one, scope) : this.#shortcuts.compilePushable(one, scope)))
       .join(" AND ");
   }
 

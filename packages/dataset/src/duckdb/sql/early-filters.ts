@@ -25,23 +25,31 @@ interface Moved {
 /** A plan with the copies of its conditions. */
 export interface EarlyFilters {
   readonly plan: ResolvedPlan;
+  /** The filters that were added. */
+  readonly added: ReadonlySet<ResolvedPlan>;
   /** The conditions that reach a leaf. It may apply them before it converts its values. */
   readonly ofLeaves: ReadonlyMap<ResolvedPlan, readonly Resolved[]>;
   /** False if the engine may move a condition that has no copy. */
   readonly isComplete: boolean;
 }
 
-const copies = new WeakSet<ResolvedPlan>();
-
-/** True for a filter that {@link withEarlyFilters} has added. */
-export function isEarlyFilter(node: ResolvedPlan): boolean {
-  return copies.has(node);
-}
-
 /** Copies conditions below the expressions that can fail. No condition enters a node that must stay shared. */
 export function withEarlyFilters(query: ResolvedPlan, isShared: (node: ResolvedPlan) => boolean): EarlyFilters {
   const ofLeaves = new Map<ResolvedPlan, readonly Resolved[]>();
+  const added = new Set<ResolvedPlan>();
   let isComplete = true;
+  const filtered = (input: ResolvedPlan, moved: readonly Moved[]): ResolvedPlan => {
+    const conditions = moved.flatMap(({ condition, isComputed, guards }) => (isComputed && guards ? condition : []));
+    if (conditions.length === 0) return input;
+    const copy: ResolvedPlan = {
+      kind: "filter",
+      input,
+      predicate: joinConditions("and", conditions),
+      schema: input.schema,
+    };
+    added.add(copy);
+    return copy;
+  };
   const onUnknown = (): void => void (isComplete = false);
   const whole = memoize((node: ResolvedPlan): ResolvedPlan => place(node, []));
   const place = (node: ResolvedPlan, above: readonly Moved[]): ResolvedPlan => {
@@ -79,26 +87,13 @@ export function withEarlyFilters(query: ResolvedPlan, isShared: (node: ResolvedP
     return filtered(leaf, left);
   };
   const plan = whole(query);
-  return { plan, ofLeaves, isComplete };
+  return { plan, added, ofLeaves, isComplete };
 }
 
 /** True for raw SQL, and for nodes at which the engine may derive a condition on one input from a condition on another. */
 function derivesConditions(node: ResolvedPlan): boolean {
   if (node.kind === "setOperation") return node.operation !== "union";
   return node.kind === "sql" || node.kind === "join" || subqueriesOf(node).length > 0;
-}
-
-function filtered(input: ResolvedPlan, moved: readonly Moved[]): ResolvedPlan {
-  const conditions = moved.flatMap(({ condition, isComputed, guards }) => (isComputed && guards ? condition : []));
-  if (conditions.length === 0) return input;
-  const copy: ResolvedPlan = {
-    kind: "filter",
-    input,
-    predicate: joinConditions("and", conditions),
-    schema: input.schema,
-  };
-  copies.add(copy);
-  return copy;
 }
 
 /** The engine also moves some functions that are not known to never fail, such as `rlike`. */
