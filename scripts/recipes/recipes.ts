@@ -75,7 +75,17 @@ export const recipes: Readonly<Record<string, Recipe>> = {
 
   vitest(project) {
     project.write("sum.test.mjs", `import { expect, test } from "vitest";\n${testOf("18")}`);
-    project.run(["npx", "vitest", "run", "sum.test.mjs"]);
+    project.write(
+      "line.test.ts",
+      `import { createExecutor } from "@tutti/runtime";
+      import { expect, test } from "vitest";
+      test("the error of a thread has the line of its source", async () => {
+        await using executor = createExecutor({ threads: 1 });
+        const { cause } = await executor.submit(() => { throw new Error(); }).catch((error) => error);
+        expect(cause.stack).toContain("line.test.ts:5:");
+      });`,
+    );
+    project.run(["npx", "vitest", "run", "sum.test.mjs", "line.test.ts"]);
   },
 
   jest(project) {

@@ -28,7 +28,7 @@ const tools = [
   "tsx@4.23.16",
   "typescript@6.0.2",
   "typescript-eslint@8.76.0",
-  "vitest@5.1.0",
+  "vitest@5.1.2",
   "webpack@5.114.1",
   "webpack-cli@7.3.3",
 ];

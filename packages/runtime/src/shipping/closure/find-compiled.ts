@@ -3,7 +3,7 @@ import type { CompiledModule, CompiledModules } from "./graph.ts";
 import { threadInspector } from "./inspector-session.ts";
 import { runnerSpecifier } from "./module-imports.ts";
 import { viteHead } from "./vite-modules.ts";
-import { keepSourceMap } from "./vite-stacks.ts";
+import { noteSent } from "./vite-stacks.ts";
 
 const found = new Map<string, CompiledModules | undefined>();
 
@@ -23,7 +23,7 @@ function readGraph(entry: string): CompiledModules | undefined {
       const sources = file === undefined ? [] : (byFile.get(file) ?? []).map(({ scriptId }) => sourceOf(scriptId));
       const output = sources.findLast((one) => viteHead.test(one));
       if (output === undefined) continue;
-      keepSourceMap(url, output);
+      noteSent(url);
       const source = output.replace(/^\/\/# sourceMappingURL=.*$/m, "");
       const names = Array.from(source.matchAll(/__vite_ssr_(?:dynamic_)?import__\(\s*["']([^"']+)/g), (one) => one[1]!);
       const imports = Object.fromEntries(names.map((name) => [name, runnerSpecifier(name, url)]));
