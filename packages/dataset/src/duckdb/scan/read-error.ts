@@ -1,4 +1,5 @@
 import { DatasetError } from "../../base/dataset-error.ts";
+import { spellingOf } from "../../formats/text/spellings.ts";
 import { nullValueOption } from "../../formats/text/string-columns.ts";
 import { sqlText } from "../../plan/functions/sql-type.ts";
 import type { ValuePlace } from "./scan-format.ts";
@@ -85,13 +86,19 @@ function errorOf(
       ? lateValueAdvice({ column, type, value }, guess)
       : nullValues.includes(value.trim())
         ? `spaces are part of the value; pass ${nullValueOption([...nullValues, value])}`
-        : `declare a type that fits${isStrict ? "" : ', or read such values as NULL with mode: "permissive"'}`;
+        : `declare a type that fits${isStrict ? "" : `, or read such values as NULL with ${nullOptions(value, nullValues)}`}`;
   return readError(isTooLarge ? "overflow" : "invalid-cast", {
     place: `${placeText(place, paths)}, column ${JSON.stringify(column)}`,
     what,
     advice,
     cause,
   });
+}
+
+function nullOptions(value: string, nullValues: readonly string[]): string {
+  const mode = 'mode: "permissive"';
+  if (spellingOf(value.trim()) !== "missing") return mode;
+  return `${mode}; in CSV and Excel, ${nullValueOption([...nullValues, value])} does that only for this value`;
 }
 
 function placeText(place: ValuePlace | undefined, paths: readonly string[]): string {

@@ -266,7 +266,9 @@ function withNullCheck(
   { scan, column, field }: { readonly scan: ScanNode; readonly column: FoundColumn; readonly field: Field },
 ): string {
   if (field.nullable || (column.hasNoNull && scan.options["mode"] !== "permissive")) return cast;
-  const message = `column ${JSON.stringify(field.name)} of ${scan.paths.join(", ")} is declared non-nullable, but contains NULL; add .nullable() to its type`;
+  // Spreadsheets save their empty rows as lines of separators.
+  const skipping = scan.format === "csv" ? ', or skip such rows, also empty ones, with mode: "dropMalformed"' : "";
+  const message = `column ${JSON.stringify(field.name)} of ${scan.paths.join(", ")} is declared non-nullable, but contains NULL; add .nullable() to its type${skipping}`;
   return `coalesce(${cast}, ${sqlError("schema-mismatch", message)})`;
 }
 
