@@ -5,8 +5,10 @@ import path from "node:path";
 import { parseArgs } from "node:util";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { createTally } from "@tutti/testkit";
+import { choosePackages } from "../install/choose-packages.mjs";
 import { installTarballs } from "../install/install-tarballs.mjs";
 import { planInstallation } from "../install/plan-installation.mjs";
+import { publishedPackages } from "../release/published-packages.mjs";
 import { run } from "../release/run.mjs";
 import { createProject, projectIn } from "./project.ts";
 import { packsFolder } from "./tarballs.ts";
@@ -33,6 +35,7 @@ const yarn = { name: "yarn", manifest: { resolutions: override } };
 const managers: readonly Manager[] = [
   { name: "npm", frozen: "ci", manifest: { overrides: override } },
   { ...pnpm, source: "pnpm@9.15.9", manifest: { pnpm: { overrides: override } } },
+  { ...pnpm, source: "pnpm@10.34.10", manifest: { resolutions: override } },
   { ...pnpm, source: "pnpm@12.21.0", files: { "pnpm-workspace.yaml": "overrides:\n  eventemitter3: 5.0.1\n" } },
   {
     ...yarn,
@@ -49,19 +52,22 @@ const managers: readonly Manager[] = [
   { name: "bun", source: "bun@1.5.0", frozen: "install --frozen-lockfile", manifest: { overrides: override } },
 ];
 
-const program = `import { createRequire } from "node:module";
+const lockProgram = `import { createRequire } from "node:module";
 import { connect } from "@tutti/coord";
-import { createExecutor } from "@tutti/runtime";
 await (await connect({ directory: "locks" })).close();
+console.log(createRequire(import.meta.resolve("@tutti/coord"))("eventemitter3/package.json").version);`;
+const threadProgram = `import { createExecutor } from "@tutti/runtime";
 await using executor = createExecutor({ threads: 1 });
-const { version } = createRequire(import.meta.resolve("@tutti/coord"))("eventemitter3/package.json");
-console.log(await executor.submit(() => "thread"), version);`;
+console.log(await executor.submit(() => "thread"));`;
 
-/** Returns a folder with the same packages in other bytes, as from an earlier commit. */
+/** Returns a folder with the same packages in an earlier version. It has the same length, so the archives stay valid. */
 function earlierPacks(): string {
   const { folder } = createProject();
-  for (const name of readdirSync(packs).filter((one) => one.endsWith(".tgz")))
-    writeFileSync(path.join(folder, name), gzipSync(gunzipSync(readFileSync(path.join(packs, name))), { level: 1 }));
+  for (const { tarballName, manifest } of publishedPackages()) {
+    const archive = gunzipSync(readFileSync(path.join(packs, tarballName))).toString("latin1");
+    const edited = archive.replaceAll(`${manifest.version}"`, `${manifest.version.replaceAll(/\d/g, "0")}"`);
+    writeFileSync(path.join(folder, tarballName), gzipSync(Buffer.from(edited, "latin1"), { level: 1 }));
+  }
   return folder;
 }
 
@@ -69,19 +75,25 @@ function checkManager({ name, source, frozen, manifest, files }: Manager, member
   const command = source === undefined ? [name] : ["npx", "--yes", "--prefer-offline", "--package", source, name];
   const workspace = createProject();
   const project = projectIn(path.join(workspace.folder, member));
-  const members = member === "" ? {} : { workspaces: [member] };
+  const members = member === "" ? {} : { workspaces: ["apps/*"] };
   project.write("package.json", JSON.stringify({ name: "member", version: "1.0.0" }));
   workspace.write("package.json", JSON.stringify({ name: "shop", private: true, ...members, ...manifest }));
   const settings = { ...files };
   if (name === "pnpm" && member !== "")
-    settings["pnpm-workspace.yaml"] = `packages: [${member}]\n${settings["pnpm-workspace.yaml"] ?? ""}`;
+    settings["pnpm-workspace.yaml"] = `packages: [apps/*]\n${settings["pnpm-workspace.yaml"] ?? ""}`;
   for (const [file, text] of Object.entries(settings)) workspace.write(file, text);
-  project.write("main.mjs", program);
+  project.write("lock.mjs", lockProgram);
 
-  installTarballs(planInstallation(project.folder, { names: ["coord"], manager: name }), { packs: earlier, command });
-  const upgrade = planInstallation(project.folder, { names: ["@tutti/runtime"] });
+  const plan = (folder: string, packageName: string, manager?: string) =>
+    planInstallation(folder, { packages: choosePackages(folder, [packageName]), manager });
+  installTarballs(plan(project.folder, "coord", name), { packs: earlier, command });
+  // In a workspace, the upgrade starts in another member.
+  const other = member === "" ? project : projectIn(path.join(workspace.folder, "apps/other"));
+  if (other !== project) other.write("package.json", JSON.stringify({ name: "other", version: "1.0.0" }));
+  other.write("thread.mjs", threadProgram);
+  const upgrade = plan(other.folder, "@tutti/runtime");
   assert.equal(upgrade.manager, name);
-  const copies = readdirSync(installTarballs(upgrade, { packs, command }));
+  const copies = readdirSync(installTarballs(upgrade, { packs, command }).folder);
   assert.deepEqual(copies.flatMap((file) => /^tutti-(\w+)/.exec(file)?.[1] ?? []).sort(), [
     "consensus",
     "coord",
@@ -92,7 +104,9 @@ function checkManager({ name, source, frozen, manifest, files }: Manager, member
   cpSync(workspace.folder, elsewhere.folder, { recursive: true, filter: (file) => !file.endsWith("node_modules") });
   rmSync(workspace.folder, { recursive: true });
   elsewhere.run([...command, ...frozen.split(" ")]);
-  assert.equal(elsewhere.run([process.execPath, "main.mjs"], { cwd: member }), "thread 5.0.1\n");
+  assert.equal(elsewhere.run([process.execPath, "lock.mjs"], { cwd: member }), "5.0.1\n");
+  const cwd = path.relative(workspace.folder, other.folder);
+  assert.equal(elsewhere.run([process.execPath, "thread.mjs"], { cwd }), "thread\n");
   for (const folder of ["", member])
     assert.ok(!existsSync(path.join(elsewhere.folder, folder, "node_modules/@duckdb")));
 }
