@@ -57,16 +57,16 @@ describe("a cluster of commands", () => {
   });
 
   const ask = (...args: string[]): Promise<Ran> => run([...args, "--coord", coord, "--secret-file", secretFile]);
+  const latestJob = async (): Promise<{ job: string }> => JSON.parse((await ask("jobs", "--json")).written).at(-1);
 
   test("lists its workers and ended jobs", async () => {
     const module = { specifier: "tasks", url: new URL("../executor/tasks.ts", import.meta.url).href };
     const inputs = [{ kind: "rows", partitions: [[1], [2]] }] as const;
     const stage = { id: 0, name: "echo", exportName: "echo", partitionCount: 2, inputs, module, args: 0, closures: [] };
     await executor.run({ name: "two echoes", stages: [stage] });
-    expect((await ask("workers")).written).toMatch(/w0 +127\.0\.0\.1:\d+ +0 of 2 +up +\S/);
-    await expect.poll(async () => (await ask("jobs")).written).toMatch(/j1 +two echoes +succeeded/);
-    const { written } = await ask("jobs", "--json");
-    expect(JSON.parse(written)).toMatchObject([{ job: "j1", name: "two echoes", state: "succeeded" }]);
+    await expect.poll(async () => (await ask("workers")).written).toMatch(/w0 +127\.0\.0\.1:\d+ +0 of 2 +up +\S/);
+    await expect.poll(async () => (await ask("jobs")).written).toMatch(/j\d +two echoes +succeeded/);
+    expect(await latestJob()).toMatchObject({ name: "two echoes", state: "succeeded" });
   });
 
   test("shows the stages of a running job, and kills it", async () => {
@@ -87,12 +87,13 @@ describe("a cluster of commands", () => {
     const result = executor.run({ name: "a long one", stages: [stage] });
     const failed = expect(result).rejects.toMatchObject({ code: "canceled" });
     await started;
-    const { written } = await ask("job", "j2");
+    const { job } = await latestJob();
+    const { written } = await ask("job", job);
     expect(written).toContain("a long one  running");
     expect(written).toMatch(/0 +waits +0 of 3/);
-    expect((await ask("kill", "j2")).status).toBe(0);
+    expect((await ask("kill", job)).status).toBe(0);
     await failed;
-    await expect.poll(async () => (await ask("job", "j2")).written).toContain("the job j2 was killed");
+    await expect.poll(async () => (await ask("job", job)).written).toContain(`the job ${job} was killed`);
   });
 
   test.each([false, true])(
@@ -110,14 +111,14 @@ describe("a cluster of commands", () => {
       ];
       const runner = isDetached ? executor.detachedAs("prices") : executor;
       await expect(runner.run({ name: "count", label: "count at a.ts:7", stages })).rejects.toThrow("negative");
-      const { written } = await ask("job", isDetached ? "j4" : "j3");
+      const { written } = await ask("job", (await latestJob()).job);
       expect(written).toMatch(/count at a\.ts:7 +failed.*\n.*stage 1 \(checks\), partition 0: a negative price/);
       expect(written).toMatch(/\nRangeError: a negative price.*…\n +at checkPrice /);
       expect(written).toMatch(/0 +reads +1 of 1 +0 +0 +2 +([1-9]\d*) +0 +0 +\1 +0 +\d+/);
       expect(written).toMatch(/1 +checks +0 of 1 +1/);
       // Scripts select jobs by `name`, so the label has a field of its own.
       const times = { medianMs: expect.any(Number) as number };
-      expect(JSON.parse((await ask("jobs", "--json")).written).at(-1)).toMatchObject({
+      expect(await latestJob()).toMatchObject({
         name: "count",
         label: "count at a.ts:7",
         stages: [{ took: times, ran: times }, { failedCount: 1 }],
