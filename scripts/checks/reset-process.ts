@@ -7,5 +7,8 @@ vi.restoreAllMocks();
 vi.unstubAllEnvs();
 vi.useRealTimers();
 
-// A warning comes only once, so a test that expects one would depend on the order.
-beforeEach(forgetWarnings);
+// Otherwise tests would depend on their order: a warning comes only once, and Node.js delivers it in the next tick.
+beforeEach(async () => {
+  await new Promise((resolve) => process.nextTick(resolve));
+  forgetWarnings();
+});

@@ -64,6 +64,7 @@ async function cutOffUntil(session: Session, faults: FaultProxy, state: SessionS
 
 async function connectWithFakeClock(options: ConnectOptions = {}) {
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
+  onTestFinished(() => void vi.useRealTimers());
   const world = await openWorld({ tickTimeMs: 2 ** 30, sessionTimeoutMsMin: 1, sessionTimeoutMsMax: 2 ** 30 });
   const session = await connect(world.connectString, { sessionTimeoutMs: 30_000, backoffMsMax: 50, ...options });
   onTestFinished(() => session.close());

@@ -55,7 +55,8 @@ function gatedJob(directory: string, gates: { split?: string; sum?: string } = {
 async function start(
   options: MemberOptions = {},
 ): Promise<MemberCluster & { open: (gate: string) => void; began: () => string[] }> {
-  cluster = await startMembers(options);
+  // The tests expect the first master to lead. With a shorter session, a busy machine could depose it.
+  cluster = await startMembers({ sessionTimeoutMs: 4000, ...options });
   const { directory } = cluster;
   return {
     ...cluster,
