@@ -130,7 +130,8 @@ test("an observer that joins by reconfig gets the data, and can leave again", as
   const left = await admin.request({ type: "reconfig", joining: null, leaving: "9", ...change });
   expect(left?.header.err).toBe(0);
   expect(await reader.frame()).toBeUndefined();
-  expect(observer.mode).toBe("looking");
+  // It also closes its clients if it loses the leader for a moment, before it learns of its removal.
+  await expect.poll(() => observer.mode).toBe("looking");
 });
 
 test.each(["leader", "other follower", "same follower"])(
