@@ -34,12 +34,14 @@ if (chosen.length === 0 || !Number.isSafeInteger(roundCount) || roundCount < 1) 
 }
 
 const results: CaseResult[] = [];
+const groups = new Map<string, readonly number[]>();
 for (const file of chosen) {
   const { benchmark } = (await import(path.join(root, file))) as { readonly benchmark: Benchmark };
   const open = await benchmark.open();
   for (const one of open.cases.filter(({ name }) => name.includes(values.case))) {
     const result = await measureCase(one, roundCount, open.processIds);
     results.push(result);
+    if (one.group !== undefined) groups.set(one.group, [...(groups.get(one.group) ?? []), result.ratio]);
     const target = result.targetRatioMax === undefined ? "" : `, target at most ${result.targetRatioMax.toFixed(2)}x`;
     const figures = Object.entries(result.figures ?? {}).map(([heading, value]) => `${heading}: ${value.toFixed(2)}`);
     const remarks = [...figures, ...(result.note === undefined ? [] : [result.note])];
@@ -58,6 +60,7 @@ const mean = (ratios: readonly number[]): string =>
 const cpuRatios = results.flatMap(({ cpuRatio }) => cpuRatio ?? []);
 const cpuShare = cpuRatios.length === 0 ? "" : `, ${mean(cpuRatios)}x the CPU time`;
 const shares = `${mean(results.map(({ ratio }) => ratio))}x the time${cpuShare}`;
+for (const [group, ratios] of groups) console.log(`geometric mean of ${ratios.length} ${group}: ${mean(ratios)}x`);
 if (results.length > 1) console.log(`geometric mean of ${results.length} cases: ${shares}`);
 const machine = `${cpus().length} × ${cpus()[0]?.model ?? "unknown"}, Node ${process.versions.node}`;
 console.log(`medians of ${roundCount} rounds; ${machine}`);

@@ -8,7 +8,7 @@ import { tarballs } from "../../../scripts/installed/tarballs.ts";
 import manifest from "../package.json" with { type: "json" };
 import type { Context } from "../src/index.ts";
 import { eventsSql } from "./everyday/events.ts";
-import { inputSql, scripts, starts, type Library } from "./everyday/scripts.ts";
+import { inputSql, jobs, programOf, scripts, type Library, type Script } from "./everyday/scripts.ts";
 
 const rowCount = 500_000;
 const references = { DuckDB: "DuckDB's binding", polars: "nodejs-polars" };
@@ -30,46 +30,63 @@ export const benchmark: Benchmark = {
     const { DuckDBInstance } = (await installed("@duckdb/node-api/lib/index.js")) as typeof import("@duckdb/node-api");
     const tutti = createContext();
     const engine = await (await DuckDBInstance.create()).connect();
-    const events = path.join(project.folder, "events.parquet");
-    mkdirSync(path.join(project.folder, "many"));
+    const data = createProject();
+    const events = path.join(data.folder, "events.parquet");
+    for (const folder of ["many", "logs"]) mkdirSync(path.join(data.folder, folder));
     await engine.run(
-      `SET TimeZone = 'UTC'; ${inputSql(project.folder)}; COPY (${eventsSql(rowCount)}) TO '${events}'; CREATE VIEW events AS FROM '${events}'`,
+      `SET TimeZone = 'UTC'; ${inputSql(data.folder)}; COPY (${eventsSql(rowCount)}) TO '${events}'; CREATE VIEW events AS FROM '${events}'`,
     );
     tutti.read.parquet(events).createOrReplaceTempView("events");
-    return { cases: [...scriptCases(project), ...expressionCases(tutti, engine)], close: () => tutti.close() };
+    const cases = [...scriptCases(project, data), ...expressionCases(tutti, engine)];
+    protect(project);
+    return { cases, close: () => tutti.close() };
   },
 };
 
-function scriptCases(project: Project): readonly BenchmarkCase[] {
+/** The scripts run in `data`, with an empty home folder and without a compile cache, as on a first run in a container. */
+function scriptCases(project: Project, data: Project): readonly BenchmarkCase[] {
+  const home = path.join(data.folder, "home");
+  const env = { HOME: home, USERPROFILE: home, XDG_CACHE_HOME: undefined, NODE_COMPILE_CACHE: undefined };
+  let fileCount = 0;
   let lastMs = 0;
-  const run = (library: Library, code: string | undefined): unknown => {
-    rmSync(path.join(project.folder, "out"), { recursive: true, force: true });
-    project.write(
-      "job.mjs",
-      `${starts[library]}\nconst result = await (${code});\n${library === "Tutti" ? "await tutti.close();" : ""}
-console.log(JSON.stringify({ result, ...process.cpuUsage() }));`,
-    );
-    // Users have no compile cache by default.
-    const output = project.run([process.execPath, "job.mjs"], { env: { NODE_COMPILE_CACHE: undefined } });
-    const { result, user, system } = JSON.parse(output) as NodeJS.CpuUsage & { readonly result: unknown };
-    lastMs = (user + system) / 1000;
-    return result;
+  const runnerOf = (script: Script, library: Library): (() => unknown) => {
+    const file = `job-${fileCount++}.mjs`;
+    project.write(file, programOf(script, library));
+    return () => {
+      for (const folder of [home, path.join(data.folder, "out")]) rmSync(folder, { recursive: true, force: true });
+      mkdirSync(home);
+      const output = data.run([process.execPath, path.join(project.folder, file)], { env });
+      const { result, user, system } = JSON.parse(output) as NodeJS.CpuUsage & { readonly result: unknown };
+      lastMs = (user + system) / 1000;
+      return result;
+    };
   };
-  return (["DuckDB", "polars"] as const).flatMap((peer) =>
-    Object.entries(scripts)
+  const casesOf = (kind: string, all: typeof scripts, peer: keyof typeof references): readonly BenchmarkCase[] =>
+    Object.entries(all)
       .filter(([, script]) => peer in script)
       .map(([name, script]) => ({
-        name: `script: ${name}, beside ${peer}`,
+        name: `${kind}: ${name}, beside ${peer}`,
+        group: `${kind}s beside ${peer}`,
         unit: "runs",
         unitCount: 1,
         reference: references[peer],
-        ...(peer === "DuckDB" && { targetRatioMax: script.goal ?? 2 }),
-        runOurs: () => run("Tutti", script.Tutti),
-        runReference: () => run(peer, script[peer]),
+        ...(peer === "DuckDB" && { targetRatioMax: 1.6 }),
+        runOurs: runnerOf(script, "Tutti"),
+        runReference: runnerOf(script, peer),
         lastTimeMs: () => lastMs,
         hasCpuRatio: false,
-      })),
-  );
+      }));
+  return [
+    ...casesOf("script", scripts, "DuckDB"),
+    ...casesOf("job", jobs, "DuckDB"),
+    ...casesOf("script", scripts, "polars"),
+  ];
+}
+
+/** Makes a project read-only until this process exits. */
+function protect(project: Project): void {
+  project.run(["chmod", "-R", "a-w", "."]);
+  process.prependListener("exit", () => project.run(["chmod", "-R", "u+w", "."]));
 }
 
 /** The input is clean, so both sides must have the same digest of an expression's values. */
@@ -96,6 +113,7 @@ function expressionCases(tutti: Context, engine: DuckDBConnection): readonly Ben
       `select cast(${digests[kind]} as double) as d from (${sql.startsWith("select") ? sql : `select ${sql} as v from events`})`;
     return {
       name: `expression: ${name}`,
+      group: "expressions",
       unit: "rows",
       unitCount: rowCount,
       reference: references.DuckDB,

@@ -3,6 +3,8 @@ import { existsSync, readFileSync } from "node:fs";
 /** Compares our code with a reference on the same work and data, in the same process. */
 export interface BenchmarkCase {
   readonly name: string;
+  /** Cases with the same group get a mean of their own. */
+  readonly group?: string;
   /** Unit of the speed, such as "rows" or "operations". */
   readonly unit: string;
   /** Number of units per run. */
