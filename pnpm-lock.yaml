@@ -465,6 +465,8 @@ importers:
       pg:
         specifier: 8.23.1
         version: 8.23.1
+    linkDirectory: false
+    publishDirectory: staged
 
   packages/consensus:
     dependencies:
@@ -478,6 +480,8 @@ importers:
       '@tutti/stdx':
         specifier: workspace:*
         version: link:../stdx
+    linkDirectory: false
+    publishDirectory: staged
 
   packages/coord:
     dependencies:
@@ -497,6 +501,8 @@ importers:
       node-zookeeper-client:
         specifier: 1.1.3
         version: 1.1.3
+    linkDirectory: false
+    publishDirectory: staged
 
   packages/dataset:
     dependencies:
@@ -558,6 +564,8 @@ importers:
       saxen:
         specifier: 11.2.0
         version: 11.2.0
+    linkDirectory: false
+    publishDirectory: staged
 
   packages/link:
     devDependencies:
@@ -595,6 +603,8 @@ importers:
       '@tutti/testkit':
         specifier: workspace:*
         version: link:../testkit
+    linkDirectory: false
+    publishDirectory: staged
 
   packages/stdx: {}
 
@@ -625,6 +635,8 @@ importers:
       kafkajs:
         specifier: 2.2.4
         version: 2.2.4
+    linkDirectory: false
+    publishDirectory: staged
 
   scripts/node:
     optionalDependencies:

@@ -1,4 +1,4 @@
-# The checks of every change. The workflow `release` calls this one, and waits for all its jobs.
+# The checks of every change. The workflow `release` calls this one before it publishes, and waits for all its jobs.
 name: ci
 on:
   push:

@@ -1,13 +1,42 @@
-# Publishes what `changeset version` has prepared, by trusted publishing: npm accepts the identity of the job instead of a token.
-# The settings of each package on npm name this file and the environment. CONTRIBUTING.md has the steps of a release.
+# While main has changesets, keeps a pull request with the next version and its changelogs. After its merge, publishes that version.
+# npm accepts the identity of the job instead of a token: the settings of each package name this file and the environment.
+# CONTRIBUTING.md has the steps of a release.
 name: release
 on:
   push:
-    tags: ["v*"]
+    branches: [main]
+concurrency: release
 permissions:
   contents: read
 jobs:
+  select:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    outputs:
+      mode: ${{ steps.select.outputs.mode }}
+    steps:
+      - uses: actions/checkout@v4
+      - uses: ./.github/actions/setup-release
+      - id: select
+        uses: changesets/action/select-mode@v2
+  version:
+    needs: select
+    if: needs.select.outputs.mode == 'version'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    permissions:
+      contents: write
+      pull-requests: write
+    steps:
+      - uses: actions/checkout@v4
+      - uses: ./.github/actions/setup-release
+      - uses: changesets/action/version@v2
+        with:
+          commit-message: Raise the version, and write its changelogs
+          pr-title: Release the next version
   checks:
+    needs: select
+    if: needs.select.outputs.mode == 'publish'
     uses: ./.github/workflows/ci.yml
   publish:
     needs: checks
@@ -15,15 +44,9 @@ jobs:
     timeout-minutes: 20
     environment: npm
     permissions:
-      contents: read
+      contents: write
       id-token: write
     steps:
       - uses: actions/checkout@v4
-      # Trusted publishing needs npm 11.5.1 or newer, which this Node.js includes.
-      - uses: actions/setup-node@v6
-        with:
-          node-version: 24
-          registry-url: https://registry.npmjs.org
-          package-manager-cache: false
-      - run: npm run pack
-      - run: node scripts/release/publish.ts "$GITHUB_REF_NAME"
+      - uses: ./.github/actions/setup-release
+      - uses: changesets/action/publish@v2

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { defineConfig } from "vitepress";
 import llmstxt from "vitepress-plugin-llms";
-import { repositoryUrl } from "../../scripts/release/pack-packages.ts";
+import { repositoryUrl } from "../../scripts/release/stage-package.mjs";
 import { apiSidebars } from "./api-sidebar.ts";
 import { comingFrom, guideSidebar, packageGuides } from "./guide-sidebar.ts";
 

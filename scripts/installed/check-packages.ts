@@ -39,8 +39,6 @@ const parts = {
       run(["publint", "--strict", tarball]);
       run(["attw", "--profile", "esm-only", tarball]);
     }
-    const publish = [process.execPath, path.join(root, "scripts/release/publish.ts")];
-    run([...publish, `v${packages[0]?.manifest.version}`, "--dry-run"], { cwd: path.dirname(packsFolder()) });
   },
 
   async alone(): Promise<void> {

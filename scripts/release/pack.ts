@@ -1,7 +1,8 @@
 // Packs the published packages: npm run pack [-- --destination FOLDER]
 import path from "node:path";
 import { parseArgs } from "node:util";
-import { packPackages, repositoryUrl } from "./pack-packages.ts";
+import { packPackages } from "./pack-packages.ts";
+import { repositoryUrl } from "./stage-package.mjs";
 
 const { values } = parseArgs({ options: { destination: { type: "string", default: "packs" } } });
 for (const tarball of packPackages(path.resolve(values.destination), repositoryUrl())) {

@@ -9,6 +9,7 @@ import { fileURLToPath } from "node:url";
  * @property {string} version
  * @property {boolean} [private]
  * @property {readonly string[]} files
+ * @property {{ readonly access: string, readonly directory: string }} publishConfig
  * @property {Readonly<Record<string, string | Readonly<Record<string, string>>>>} exports
  * @property {Readonly<Record<string, string>>} [dependencies]
  * @property {Readonly<Record<string, string>>} [peerDependencies]

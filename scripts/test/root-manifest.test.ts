@@ -7,6 +7,7 @@ test("the root has the dependencies of all packages, because an install from a g
   const { dependencies } = JSON.parse(readFileSync(path.join(root, "package.json"), "utf8")) as Manifest;
   const packages = publishedPackages();
   const needed = packages.flatMap(({ manifest }) => Object.entries(manifest.dependencies ?? {}));
-  const own = packages.map(({ manifest, folder }) => [manifest.name, `file:${folder}`]);
+  // npm reads such a path like `file:`, which changesets would report as a wrong version.
+  const own = packages.map(({ manifest, folder }) => [manifest.name, `./${folder}`]);
   expect(dependencies).toEqual(Object.fromEntries([...needed, ...own]));
 });
