@@ -2,7 +2,19 @@ import { permissions } from "../protocol/opcodes.ts";
 import { CoordError } from "../coord-error.ts";
 import type { Acl } from "../protocol/records.ts";
 
-/** ACLs for common cases. */
+/**
+ * ACLs for common cases.
+ *
+ * ```ts
+ * import { acls, connect, type CoordError } from "@tutti/coord";
+ * import { startServer } from "@tutti/coord/server";
+ *
+ * await using server = await startServer();
+ * await using session = await connect(server);
+ * await session.create("/version", "1", { acl: acls.readOnly });
+ * console.log(await session.set("/version", "2").catch((error: CoordError) => error.code)); // => no-auth
+ * ```
+ */
 export const acls: Readonly<Record<"open" | "readOnly" | "creatorOnly", readonly Acl[]>> = {
   /** Everyone has all permissions. This is the default. */
   open: [{ perms: permissions.all, scheme: "world", id: "anyone" }],

@@ -12,7 +12,19 @@ export interface DataCodec<Value> {
 const encoder = new TextEncoder();
 const decoder = new TextDecoder("utf-8", { fatal: true });
 
-/** Text in UTF-8. */
+/**
+ * Text in UTF-8. Decoding throws for other bytes.
+ *
+ * ```ts
+ * import { connect, text } from "@tutti/coord";
+ * import { startServer } from "@tutti/coord/server";
+ *
+ * await using server = await startServer();
+ * await using session = await connect(server);
+ * await session.create("/city", "Zürich");
+ * console.log(text.decode((await session.get("/city")).data)); // => Zürich
+ * ```
+ */
 export const text: DataCodec<string> = {
   encode: (value) => {
     const kind = typeof value;

@@ -35,22 +35,24 @@ export interface CapturedBroadcast {
   readonly onRelease: (listener: () => void) => () => void;
 }
 
-// Weak, so that broadcasts that the program dropped are forgotten.
-const states = new WeakMap<object, CapturedBroadcast | "destroyed">();
+type States = WeakMap<object, CapturedBroadcast | "destroyed">;
+
+// Weak, so that broadcasts that the program dropped are forgotten. Global, because `@tutti/dataset` may have its own copy of this package.
+const states: States = ((globalThis as Record<symbol, States | undefined>)[Symbol.for("tutti.broadcasts")] ??=
+  new WeakMap());
 
 /**
  * Creates a broadcast of plain data. The value is encoded here, once, so a value that could not travel is refused with
  * `cannot-travel` at once. Do not change the value afterwards. Threads share typed arrays without copies.
  *
  * ```ts
- * import { broadcast, captureClosures, reviveClosures } from "@tutti/runtime";
+ * import { broadcast, createExecutor } from "@tutti/runtime";
  *
+ * const executor = createExecutor();
  * const names = broadcast(new Map([[1, "one"], [2, "two"]]));
- * const nameOf = (x: number) => names.value.get(x);
- * const { bytes, broadcasts } = captureClosures([nameOf]);
- * const [revived] = await reviveClosures(bytes, broadcasts.map((one) => one.shipment));
- * console.log((revived as typeof nameOf)(2)); // => two
+ * console.log(await executor.map([2, 1], (x) => names.value.get(x))); // => [ 'two', 'one' ]
  * names.destroy();
+ * await executor.close();
  * ```
  */
 export function broadcast<T>(value: T): Broadcast<T> {

@@ -144,7 +144,19 @@ export interface Types {
   struct<const F extends FieldTypes>(fields: F): Type<ShapeOfFields<F>>;
 }
 
-/** Column types, to declare the columns of files. Columns cannot be NULL unless you add `.nullable()`. */
+/**
+ * Column types, to declare the columns of files. Columns cannot be NULL unless you add `.nullable()`.
+ *
+ * ```ts
+ * import { writeFile } from "node:fs/promises";
+ * import { createContext, t } from "@tutti/dataset";
+ *
+ * await writeFile("shops.csv", "zip,staff\n01067,4\n80331,\n");
+ * await using tutti = createContext();
+ * const shops = tutti.read.schema({ zip: t.string, staff: t.int.nullable() }).csv("shops.csv", { header: true });
+ * console.log(await shops.collect()); // => [ { zip: '01067', staff: 4 }, { zip: '80331', staff: null } ]
+ * ```
+ */
 export const t: Types = {
   boolean: typeOf(booleanType),
   byte: typeOf(byteType),
