@@ -1,4 +1,4 @@
-// Decides which children of a node a query has read. docs/design/0024-stream-positions.md has the reasons.
+// Decides which children of a node a query has read. docs/contributing/formats.md has the reasons.
 import { DatasetError } from "../base/dataset-error.ts";
 import { findNode, hasCode, mapReads, markerName, type ZnodeClient, type ZnodeData } from "./znode-client.ts";
 
