@@ -1,7 +1,7 @@
 // Installs the dependencies of the workspace. Does nothing if the lockfile has not changed.
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { pnpm } from "./pnpm.mjs";
 
@@ -42,4 +42,17 @@ const isOld = process.versions.node.localeCompare("22.18", "en", { numeric: true
 if (isOld && !existsSync(ownNode)) {
   console.error(`Tutti requires Node.js 22.18 or newer on this system, got ${process.versions.node}`);
   process.exit(1);
+}
+
+// The examples start a plain `node`, so that their copies work. Here they run on the sources: npm finds this `node` first for their scripts.
+const examplesBin = new URL("examples/node_modules/.bin/", root);
+const node = existsSync(ownNode) ? ownNode : process.execPath;
+const [name, script] =
+  process.platform === "win32"
+    ? ["node.cmd", `@"${node.replaceAll("%", "%%")}" --conditions=@tutti/source %*\r\n`]
+    : ["node", `#!/bin/sh\nexec '${node.replaceAll("'", "'\\''")}' --conditions=@tutti/source "$@"\n`];
+const launcher = new URL(name, examplesBin);
+if (!existsSync(launcher) || readFileSync(launcher, "utf8") !== script) {
+  mkdirSync(examplesBin, { recursive: true });
+  writeFileSync(launcher, script, { mode: 0o755 });
 }

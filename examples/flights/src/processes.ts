@@ -29,7 +29,7 @@ export function createProcesses(): Processes {
   const children = new Set<ChildProcess>();
   return {
     start(title, role, options) {
-      const args = ["--conditions=@tutti/source", program, role, JSON.stringify(options)];
+      const args = [...process.execArgv, program, role, JSON.stringify(options)];
       const child = spawn(process.execPath, args, { stdio: ["ignore", "pipe", "inherit"], cwd: folder });
       children.add(child);
       child.once("exit", () => children.delete(child));

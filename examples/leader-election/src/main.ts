@@ -1,50 +1,35 @@
-// Three candidates on an ensemble of three servers. The session of the first leader ends, then the leading server
-// stops, then the second leader resigns. Each time exactly one other candidate takes over.
-import { connect, type Session } from "@tutti/coord";
-import { createElection, type Lease } from "@tutti/coord/recipes";
-import { startEnsemble } from "@tutti/coord/server";
+// Two processes elect a leader through a directory. The leader is killed, and the other one takes over.
+import { fork } from "node:child_process";
+import { once } from "node:events";
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { connect } from "@tutti/coord";
+import { createElection } from "@tutti/coord/recipes";
 
-interface Candidate {
-  readonly session: Session;
-  /** Resolves when the candidate leads. */
-  readonly leads: Promise<Lease>;
+const [role, given = ""] = process.argv.slice(2);
+
+if (role === "ann") {
+  // The open session keeps this process alive.
+  const session = await connect({ directory: given });
+  await createElection(session, "/leader", { id: "ann" }).campaign();
+  process.send?.("leading");
+} else {
+  // Your processes would name a fixed directory, such as /var/lib/shop.
+  const directory = await mkdtemp(path.join(tmpdir(), "election-"));
+  const ann = fork(import.meta.filename, ["ann", directory]);
+  await once(ann, "message");
+
+  const session = await connect({ directory });
+  const election = createElection(session, "/leader", { id: "bob" });
+  const leading = election.campaign();
+  console.log("in a shared directory, the leader is", await election.leader());
+
+  ann.kill("SIGKILL");
+  await leading;
+  console.log("ann is killed, and the leader is", await election.leader());
+  await session.close();
+  await rm(directory, { recursive: true });
+
+  await import("./on-an-ensemble.ts");
 }
-
-const ensemble = await startEnsemble({ size: 3, tickTimeMs: 100 });
-const watcher = await connect(ensemble.connectString);
-const line = async (): Promise<string> => (await createElection(watcher, "/leader").participants()).join(", ");
-
-/** Joins the election. Resolves when the candidate has its position. */
-async function stand(id: string): Promise<Candidate> {
-  const session = await connect(ensemble.connectString, { sessionTimeoutMs: 1000 });
-  const election = createElection(session, "/leader", { id });
-  const leads = election.campaign();
-  while (!(await election.participants()).includes(id)) await new Promise((resolve) => setImmediate(resolve));
-  return { session, leads };
-}
-
-const ann = await stand("ann");
-const bob = await stand("bob");
-const eve = await stand("eve");
-const anns = await ann.leads;
-await watcher.sync();
-console.log(`ann leads; in line: ${await line()}`);
-
-await ann.session.close();
-const bobs = await bob.leads;
-await watcher.sync();
-console.log(`ann's session has ended, bob leads; in line: ${await line()}`);
-console.log(`ann knows: ${anns.signal.aborted}`);
-
-await ensemble.servers.find(({ server }) => server?.mode === "leader")?.stop();
-await bob.session.sync();
-console.log(`the server that led the ensemble is stopped; bob still leads: ${!bobs.signal.aborted}`);
-
-await bobs.release();
-const eves = await eve.leads;
-await watcher.sync();
-console.log(`bob has resigned, eve leads; in line: ${await line()}`);
-console.log(`tokens grow: ${anns.fencingToken < bobs.fencingToken && bobs.fencingToken < eves.fencingToken}`);
-
-for (const session of [bob.session, eve.session, watcher]) await session.close();
-await ensemble.close();

@@ -1,68 +1,32 @@
-// Two writers share a lock. Ann is paused while she holds it, and Bob gets it. Ann's late write is refused.
-import { connect } from "@tutti/coord";
-import { createLock } from "@tutti/coord/recipes";
-import { startServer } from "@tutti/coord/server";
-import { startFaultProxy } from "@tutti/coord/testing";
+// Two processes share a lock through a directory. Ann is killed while she holds it, and Bob gets it.
+import { fork } from "node:child_process";
+import { once } from "node:events";
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { setTimeout } from "node:timers/promises";
+import { withLock } from "@tutti/coord/recipes";
 
-/** A resource outside of the coordination service. It refuses old fencing tokens. */
-class Ledger {
-  readonly #lines: string[] = [];
-  #highestToken = 0n;
+const [role, given = ""] = process.argv.slice(2);
 
-  write(line: string, fencingToken: bigint): boolean {
-    if (fencingToken < this.#highestToken) return false;
-    this.#highestToken = fencingToken;
-    this.#lines.push(line);
-    return true;
-  }
-  get lines(): readonly string[] {
-    return this.#lines;
-  }
+if (role === "ann") {
+  await withLock({ directory: given }, "report", async () => {
+    process.send?.("holding");
+    await setTimeout(60_000);
+  });
+} else {
+  // Your processes would name a fixed directory, such as /var/lib/shop.
+  const directory = await mkdtemp(path.join(tmpdir(), "lock-"));
+  const ann = fork(import.meta.filename, ["ann", directory]);
+  await once(ann, "message");
+  console.log("in a shared directory, ann holds the lock");
+
+  const result = await withLock({ directory }, "report", () => "written", { skipIfBusy: true });
+  console.log("bob does not wait:", result ?? "skipped");
+
+  ann.kill("SIGKILL");
+  console.log("ann is killed, and bob tries again:", await withLock({ directory }, "report", () => "written"));
+  await rm(directory, { recursive: true });
+
+  await import("./on-a-server.ts");
 }
-
-const server = await startServer({ tickTimeMs: 100 });
-// Ann's connection goes through a proxy that will drop all data, as if her process were paused.
-const proxy = await startFaultProxy(server.address);
-const ann = await connect(proxy.connectString, { sessionTimeoutMs: 500 });
-const bob = await connect(server);
-const ledger = new Ledger();
-
-const annsLease = await createLock(ann, "/locks/ledger").acquire();
-console.log("ann holds the lock:", ledger.write("ann was here", annsLease.fencingToken));
-
-const lost = new Promise((resolve) => annsLease.signal.addEventListener("abort", resolve));
-proxy.silence(true);
-const bobsLease = await createLock(bob, "/locks/ledger").acquire();
-console.log("ann is not heard of, and bob gets the lock");
-console.log("bob writes:", ledger.write("bob was here", bobsLease.fencingToken));
-
-// Ann has not noticed that she lost the lock. The ledger refuses her write, because her token is lower than Bob's.
-console.log("ann writes:", ledger.write("ann again", annsLease.fencingToken));
-await lost;
-console.log("by now ann's lease has told her:", annsLease.signal.aborted);
-
-// Within the coordination service no token is needed, because the transaction checks the lock.
-await bob.create("/ledger", "");
-proxy.silence(false);
-const refused = await bob
-  .transaction()
-  .guard({ path: annsLease.path })
-  .set("/ledger", "ann's")
-  .commit()
-  .then(
-    () => "written",
-    () => "refused",
-  );
-await bob.transaction().guard(bobsLease.check).set("/ledger", "bob's").commit();
-console.log(
-  "guarded by ann's lock:",
-  refused,
-  "- guarded by bob's:",
-  Buffer.from((await bob.get("/ledger")).data).toString(),
-);
-
-console.log(ledger.lines.join(", "));
-await bobsLease.release();
-for (const session of [ann, bob]) await session.close();
-await proxy.close();
-await server.close();
