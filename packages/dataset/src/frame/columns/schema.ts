@@ -149,11 +149,12 @@ export interface Types {
  *
  * ```ts
  * import { writeFile } from "node:fs/promises";
- * import { createContext, t } from "@tutti/dataset";
+ * import { createContext, struct, t } from "@tutti/dataset";
  *
  * await writeFile("shops.csv", "zip,staff\n01067,4\n80331,\n");
  * await using tutti = createContext();
- * const shops = tutti.read.schema({ zip: t.string, staff: t.int.nullable() }).csv("shops.csv", { header: true });
+ * const shop = struct({ zip: t.string, staff: t.int.nullable() });
+ * const shops = tutti.read.schema(shop).csv("shops.csv", { header: true });
  * console.log(await shops.collect()); // => [ { zip: '01067', staff: 4 }, { zip: '80331', staff: null } ]
  * ```
  */
