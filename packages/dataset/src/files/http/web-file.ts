@@ -13,7 +13,7 @@ import { findWhole, isWholeVersion, keepWhole, markCurrent, type WholeResponse }
 
 /**
  * Returns the status of a file on a web server. If HEAD does not give it, asks for the first byte, as DuckDB does: a presigned address is
- * valid only for GET. If that gives no size either, downloads the file. undefined: it does not exist.
+ * valid only for GET, and some servers have no route for HEAD. If that gives no size either, downloads the file. undefined: it does not exist.
  */
 export async function lookAtWebFile(url: string, signal: AbortSignal | undefined): Promise<FileStatus | undefined> {
   const status = await statusOf(url, { signal, keepsCoding: false });
@@ -37,8 +37,7 @@ async function statusOf(url: string, options: LookOptions): Promise<FileStatus |
     keepsCoding || !needsDecoding(url, one.headers) ? sizeIn(one) : Number.NaN;
   let attemptCount = 0;
   const call = () => ((attemptCount += 1) === 1 ? { method: "HEAD" } : { headers: { range: "bytes=0-0" } });
-  const review = ({ status }: HttpAnswer) =>
-    attemptCount === 1 && !isMissing(status) && !isTransient(status) ? "at once" : undefined;
+  const review = ({ status }: HttpAnswer) => (attemptCount === 1 && !isTransient(status) ? "at once" : undefined);
   let response = await askWeb(url, { signal, call, review });
   // Some servers state the size 0 for HEAD, because that response has no body.
   if (attemptCount === 1 && response.status < 300 && !(sizeOf(response) > 0)) {

@@ -124,6 +124,11 @@ test("a presigned address of an empty file has no rows, and that of a missing fi
   await expect(tutti.textFile(`${missing}/a.txt`).count()).rejects.toMatchObject({ code: "not-found" });
 });
 
+test("a file is read if the server responds with 404 only to HEAD", async () => {
+  const url = await serve(unless(isHead, status(404), ranges(Buffer.from("a\nb\n"))));
+  expect(await tutti.textFile(`${url}/a.txt`).count()).toBe(2);
+});
+
 test("binaryFiles returns the bytes with their coding", async () => {
   const content = gzipSync("rows");
   const url = `${await serve(ranges(content, coded("gzip")))}/a.tgz`;
