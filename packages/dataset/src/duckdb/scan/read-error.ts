@@ -143,7 +143,7 @@ const faults: readonly (readonly [
   [
     /unterminated quote/i,
     () => "the row has an unterminated quote, or characters after a closing quote",
-    'double the quotes inside quoted values; or pass escape: "\\\\" if a backslash escapes them, or quote: "" if quotes are part of the values',
+    'double the quotes inside quoted values; or pass escape: "\\\\" if a backslash escapes them, unescapedQuotes: true if nothing does, or quote: "" if quotes are part of the values',
   ],
   [/Invalid unicode/i, () => "the row is not valid UTF-8", encodingAdvice],
   [

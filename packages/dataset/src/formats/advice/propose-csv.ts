@@ -1,6 +1,7 @@
 import type { ScanNode } from "../../plan/plan-node.ts";
 import { parseCsv, type CsvRecord } from "../csv/csv-records.ts";
 import { formOfSample, hintsOf, isForm, isIntact, type CsvSample } from "../csv/csv-sample.ts";
+import { escapeQuotes } from "../csv/escape-quotes.ts";
 import { hasTextualCommas, separators, startOf, type CsvForm, type CsvHints } from "../csv/sniff-csv.ts";
 import type { TableLayout } from "../text/odd-rows.ts";
 import { optionsCode, type AdvisedOptions } from "./advised-options.ts";
@@ -12,6 +13,7 @@ type CsvScan = Pick<ScanNode, "options" | "schema">;
 const repairs: readonly (readonly [AdvisedOptions, string])[] = [
   [{ escape: "\\" }, "a backslash escapes quotes"],
   [{ escape: '"' }, "a backslash is part of the values"],
+  [{ unescapedQuotes: true }, "quoted values have unescaped quotes inside, or tabs after them"],
   [{ quote: "" }, "quotes are part of the values"],
   [{ mode: "permissive" }, "some rows lack their last values"],
 ];
@@ -32,7 +34,10 @@ export async function proposeCsv(sample: CsvSample, scan: CsvScan): Promise<Tabl
       ? form.separator
       : likeliestSeparator((one) => parse(below.text.slice(0, 65_536), one, true)));
   if (separator === undefined) return undefined;
-  const head = parse(below.text, separator, sample.reachesEnd);
+  const plain = parse(below.text, separator, sample.reachesEnd);
+  const head = plain.some(({ isMisquoted }) => isMisquoted)
+    ? parse(escapeQuotes(below.text, { ...hints, separator }), separator, sample.reachesEnd)
+    : plain;
   const tail = tailRecords(sample, { ...hints, separator }, head.at(-1));
   // `skipRows` does not count a line `sep=;`.
   const offset = isForm(form) ? hints.skipRows : 0;
@@ -69,6 +74,8 @@ export async function proposeCsv(sample: CsvSample, scan: CsvScan): Promise<Tabl
     ...(isNarrow && !isForm(form) && scan.schema === undefined ? [unnamed] : []),
   ]) {
     if (Object.keys(more).some((name) => name !== "skipRows" && name in given)) continue;
+    // If no value is simply quoted, one such as `"A" or "B"` starts and ends with quotes of its own.
+    if ("unescapedQuotes" in more && !/(?:^|[,;|\t])"[^"\r\n]*"[ \t]*(?:[,;|\t]|$)/m.test(below.text)) continue;
     for (const own of [more, { separator, ...more }]) if (await attempt(own)) return completed(own, what);
   }
   return undefined;

@@ -22,7 +22,7 @@ export async function formOfSample(
 ): Promise<{ readonly form: CsvForm | CsvFault | undefined; readonly cut?: CsvCut }> {
   const whole = sniffSample(sample, hints);
   const form = isForm(whole) ? whole : undefined;
-  const hasEdges = hasEdgeOptions(options);
+  const hasEdges = hasEdgeOptions(options) || options["unescapedQuotes"] === true;
   if (whole === undefined || (!hasEdges && form?.hasOddQuotes !== true)) return { form: whole };
   const { planCut, cutSample } = await import("./cut-csv.ts");
   const cut = planCut(sample, hints, { form, options });

@@ -13,6 +13,7 @@ import {
   type CsvSyntax,
   type CsvText,
 } from "./csv-records.ts";
+import { escapeQuotes } from "./escape-quotes.ts";
 import { separators, startOf, type CsvForm, type CsvHints } from "./sniff-csv.ts";
 
 export interface CsvCut {
@@ -22,7 +23,7 @@ export interface CsvCut {
   /** Number of lines before the first row, and the text that replaces them. */
   readonly headLines: number;
   readonly head: string;
-  /** The options that choose the rows. undefined: all rows stay. */
+  /** The options that choose or rewrite the rows. undefined: all rows stay as they are. */
   readonly rows: ScanNode["options"] | undefined;
   /** True if a blank line is a row, because the file has one column. */
   readonly hasBlankRows: boolean;
@@ -34,11 +35,12 @@ export function planCut(
   hints: CsvHints,
   { form, options }: { readonly form: CsvForm | undefined; readonly options: ScanNode["options"] },
 ): CsvCut {
-  const { headerRows, until, skipLastRows, skipEmptyRows } = options;
+  const { headerRows, until, skipLastRows, skipEmptyRows, unescapedQuotes } = options;
   const start = startOf(sample, hints);
   const titleLines = headerRows === undefined && form !== undefined ? form.titleLines : start.skipLines;
   const text = sample.text.slice(afterLines(sample.text, titleLines));
-  const parse = (separator: string): CsvRecord[] => parseCsv({ ...sample, text }, { ...hints, separator });
+  const parse = (separator: string, own: string = text): CsvRecord[] =>
+    parseCsv({ ...sample, text: own }, { ...hints, separator });
   // Notes may outnumber the rows, and hide their separator.
   const widest = (): string => {
     const widths = separators.map((one) => {
@@ -56,7 +58,8 @@ export function planCut(
     comment: hints.comment,
     tolerance: hints.tolerance,
   };
-  const records = parse(separator).filter(({ values }) => headerRows === undefined || values.some(isFilled));
+  const top = unescapedQuotes === true ? escapeQuotes(text, syntax) : text;
+  const records = parse(separator, top).filter(({ values }) => headerRows === undefined || values.some(isFilled));
   const header = records.slice(0, hints.hasHeader ? Number(headerRows ?? 1) : 0);
   const last = header.at(-1);
   const headerLines = last === undefined ? 0 : last.line + last.lineEnds;
@@ -65,7 +68,7 @@ export function planCut(
   const names =
     header.length > 1
       ? Array.from({ length: width }, (_, at) => joined[at] && csvField(joined[at], syntax)).join(separator)
-      : text.slice(last?.start, last?.end ?? 0);
+      : top.slice(last?.start, last?.end ?? 0);
   const blankLines = titleLines + (last === undefined ? 0 : last.line - 1 + (header.length > 1 ? last.lineEnds : 0));
   const choosesRows = until !== undefined || Number(skipLastRows) > 0 || skipEmptyRows === true;
   return {
@@ -73,7 +76,7 @@ export function planCut(
     titleLines: blankLines,
     headLines: titleLines + headerLines,
     head: "\n".repeat(blankLines) + (last === undefined ? "" : `${names}\n`),
-    rows: choosesRows ? options : undefined,
+    rows: choosesRows || unescapedQuotes === true ? options : undefined,
     hasBlankRows: width === 1,
   };
 }
@@ -134,7 +137,8 @@ function createBodyStep({ syntax: given, hasBlankRows }: CsvCut, options: ScanNo
       // Some programs end each line with `\r\r\n`.
       const isApart = place.start > end && /\n\r*\n|^\r\r+$/.test(lastLineEnd + text.slice(end, place.start));
       const isEmpty = values.every((value) => value === undefined || /^(?:\s|\xc2\xa0)*$/.test(value));
-      const own = text.slice(place.start, place.end);
+      const raw = text.slice(place.start, place.end);
+      const own = isMisquoted && options["unescapedQuotes"] === true ? escapeQuotes(raw, syntax) : raw;
       // A stray quote may have swallowed rows, which must not be skipped as one.
       const parts = isMisquoted ? own.split(/\r\n|\r|\n/) : [own];
       for (const [at, part] of parts.entries()) {

@@ -110,7 +110,7 @@ const valueOptions: Readonly<Record<string, OptionCheck>> = {
 };
 
 const isSymbol = (value: unknown): boolean =>
-  typeof value === "string" && /^(?:\(\)|[-−–]|(?![.,]+$)[^\d\r\n+()−–-]+)$/u.test(value);
+  typeof value === "string" && /^(?:\([a-z]?\)|[-−–]|(?![.,]+$)[^\d\r\n+()−–-]+)$/u.test(value);
 /** The options that CSV files and sheets share. */
 const tableOptions: Readonly<Record<string, OptionCheck>> = {
   header: flag,
@@ -129,6 +129,12 @@ const tableOptions: Readonly<Record<string, OptionCheck>> = {
   inferSchema: flag,
 };
 
+/** The dates of a sheet reach the parser in the form of ISO 8601, so such a pattern would swap their days and months. */
+const sheetPattern: OptionCheck = [
+  (value) => text[0](value) && !/^(?:[yu]+|%Y)-(?:d|%-?d)/.test(String(value)),
+  "a pattern that does not start with year-day (convert such strings with toDate)",
+];
+
 const knownOptions: Readonly<Record<FileFormat, Readonly<Record<string, OptionCheck>>>> = {
   parquet: { mergeSchema: flag, rawFiles: flag },
   csv: {
@@ -138,6 +144,7 @@ const knownOptions: Readonly<Record<FileFormat, Readonly<Record<string, OptionCh
     escape: characterOrNone,
     comment: characterOrNone,
     skipEmptyRows: flag,
+    unescapedQuotes: flag,
     ...valueOptions,
   },
   json: { ...valueOptions, types, rowsAt },
@@ -145,8 +152,8 @@ const knownOptions: Readonly<Record<FileFormat, Readonly<Record<string, OptionCh
   excel: {
     sheet: text,
     ...tableOptions,
-    dateFormat: text,
-    timestampFormat: text,
+    dateFormat: sheetPattern,
+    timestampFormat: sheetPattern,
     mode,
     expandedBytesMax: count,
     rawFiles: flag,

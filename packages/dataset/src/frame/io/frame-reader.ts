@@ -42,6 +42,11 @@ export interface CsvReadOptions extends TextReadOptions {
   readonly quote?: string;
   /** Before a quote in a quoted value. Default: the quote itself, or a backslash if the file has one there. */
   readonly escape?: string;
+  /**
+   * True reads `"a "b" c"`, and tabs after a closing quote: a quote ends such a value only before a separator or the line end. Default: false.
+   * Spark: `unescapedQuoteHandling`.
+   */
+  readonly unescapedQuotes?: boolean;
   /** Spark needs it for quoted values with line breaks. The embedded engine reads them with either value, but warns if it is false. */
   readonly multiLine?: boolean;
   /** Lines that begin with this character are skipped. Default: no line is. */

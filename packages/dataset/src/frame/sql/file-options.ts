@@ -12,7 +12,7 @@ const optionNames: ReadonlyMap<string, string> = new Map([
     linesep: "lineEnding",
   }),
   ...`header quote escape comment encoding mode nullValue inferSchema dateFormat timestampFormat mergeSchema multiLine sheet skipRows
-    headerRows until skipLastRows skipEmptyRows numberSymbols expandedBytesMax compression rowsAt`
+    headerRows until skipLastRows skipEmptyRows unescapedQuotes numberSymbols expandedBytesMax compression rowsAt`
     .split(/\s+/)
     .map((name) => [name.toLowerCase(), name] as const),
 ]);
@@ -27,7 +27,7 @@ export function fileOptionsOf(options: Properties): FileOptions {
   const valueOf = (name: string, text: string): FileOptions[string] => {
     const lower = text.toLowerCase();
     if (
-      ["header", "inferSchema", "mergeSchema", "multiLine", "skipEmptyRows"].includes(name) &&
+      ["header", "inferSchema", "mergeSchema", "multiLine", "skipEmptyRows", "unescapedQuotes"].includes(name) &&
       ["true", "false"].includes(lower)
     )
       return lower === "true";

@@ -145,3 +145,18 @@ test("until warns if it ends the table among the titles", async () => {
   const { said } = await read("Title\nSub\n\nshop,units\na,1\nb,2\n\nnote\n", { until: "emptyRow" });
   expect(said).toContain("pass skipRows: 3");
 });
+
+test("unescapedQuotes reads inner quotes and tabs after quotes, and leaves valid values as they are", async () => {
+  const text = '"the "shop"",note\n"UAB "Nakt"","a, b"\t\n"say ""x"", y","two\nlines"\n"ą "b" c",""\n';
+  expect(await read(text, { unescapedQuotes: true })).toEqual({
+    rows: ['UAB "Nakt"|a, b', 'say "x", y|two\nlines', 'ą "b" c|'],
+    said: "",
+  });
+  const late = `shop,units\n${'"a",1\n'.repeat(100_000)}"a "b" c",2\n`;
+  expect((await read(late, { unescapedQuotes: true })).rows.at(-1)).toBe('a "b" c|2');
+  await expect(read('shop,units\n"a",1\n"b" c,2\n"d",3\n', { unescapedQuotes: true })).rejects.toThrow("line 3");
+});
+
+test("a sheet rejects a pattern that would swap the days and months of its own dates", () => {
+  expect(() => tutti.read.excel("a.xlsx", { dateFormat: "yyyy-dd-MM" })).toThrow("year-day");
+});
