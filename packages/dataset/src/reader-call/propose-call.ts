@@ -11,7 +11,7 @@ import { checkReadOptions } from "../frame/io/frame-reader-handle.ts";
 import { formatOf } from "../frame/sql/spark-sql-inputs.ts";
 import { stringType, type Schema } from "../plan/data-type.ts";
 import type { PrintReaderOptions } from "./print-reader.ts";
-import { headingComments, schemaComments } from "./schema-comments.ts";
+import { rowComments, schemaComments } from "./schema-comments.ts";
 import { addCsvOptions, addJsonOptions, addSheetOptions, checkLastRows, type Draft } from "./table-options.ts";
 import { addValueOptions } from "./value-options.ts";
 
@@ -96,8 +96,8 @@ export async function proposeCall(path: string, { format: named, ...given }: Pri
       : await read(draft.options).schema();
     const schema = await tryCall(draft, proposed, { format, check });
     const isTable = format === "csv" || format === "excel";
-    const headings = isTable ? await headingComments(tutti, read(draft.options, schema), schema) : [];
-    const comments = [...draft.comments, ...headings, ...schemaComments(schema, format, draft.options)];
+    const ofRows = isTable ? await rowComments(tutti, read(draft.options, schema), schema) : [];
+    const comments = [...draft.comments, ...ofRows, ...schemaComments(schema, format, draft.options)];
     return { format, schema, options: draft.options, comments: [...new Set(comments)] };
   } finally {
     await tutti.close();

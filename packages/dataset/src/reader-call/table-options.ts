@@ -15,6 +15,7 @@ import type { TableLayout } from "../formats/text/odd-rows.ts";
 import { detectEncoding } from "../formats/text/text-encoding.ts";
 import { readSample, tailOf, type TextSample } from "../formats/text/text-sample.ts";
 import type { ScanNode } from "../plan/plan-node.ts";
+import { chooseSheet } from "./choose-sheet.ts";
 import { findRaggedRows, type RaggedRows } from "./ragged-rows.ts";
 
 /** The call as far as it is known. Each step adds to it. */
@@ -125,9 +126,6 @@ export async function addJsonOptions(file: FoundFile, draft: Draft): Promise<voi
   if (more !== "") draft.comments.push(`The option rowsAt can also read the rows of ${more}.`);
 }
 
-/** Number of sheets among which a table is looked for. */
-const sheetsMax = 6;
-
 export async function addSheetOptions(file: FoundFile, draft: Draft): Promise<void> {
   const load = async (sheet?: string): Promise<SheetRows> => {
     const reader = await openReader(file.path);
@@ -141,14 +139,9 @@ export async function addSheetOptions(file: FoundFile, draft: Draft): Promise<vo
   let loaded = await load();
   const names = loaded.visibleSheets;
   if (draft.options["sheet"] === undefined && names[0] !== undefined && names.length > 1) {
-    draft.options["sheet"] = names[0];
-    for (const name of isFrontMatter(names[0], loaded) ? names.slice(1, sheetsMax) : []) {
-      const other = await load(name);
-      if (isFrontMatter(name, other)) continue;
-      loaded = other;
-      draft.options["sheet"] = name;
-      break;
-    }
+    const chosen = await chooseSheet({ name: names[0], loaded }, load);
+    loaded = chosen.loaded;
+    draft.options["sheet"] = chosen.name;
     draft.comments.push(`The workbook has the sheets ${names.map(valueCode).join(", ")}.`);
   }
   addLayout(draft, proposeSheet(loaded, scanOptions(draft)));
@@ -156,17 +149,4 @@ export async function addSheetOptions(file: FoundFile, draft: Draft): Promise<vo
   if (!isMoved && !loaded.isCertain && draft.options["skipRows"] === undefined)
     draft.comments.push(`Check that row ${loaded.firstLine} is the header.`);
   if (!isMoved && (loaded.firstLine > 1 || !loaded.isCertain)) draft.options["skipRows"] ??= loaded.firstLine - 1;
-}
-
-/** True for a cover, a table of contents or a page of notes. */
-function isFrontMatter(name: string, { all }: SheetRows): boolean {
-  if (/contents?|^index|cover|read ?me|^notes?|^meta|^info|^about|^intro|inhalt|^titel|sommaire/i.test(name))
-    return true;
-  const rows = all.count > 100 ? undefined : [...all.batches(0)].flat();
-  return (
-    rows !== undefined &&
-    rows.filter(
-      ({ columns, kinds }) => columns.length > 2 || (columns.length > 1 && kinds.some((kind) => kind !== "string")),
-    ).length < 2
-  );
 }

@@ -1,6 +1,7 @@
 // Proposes the options for numbers, dates and missing values, and the types that they allow.
 import type { Context } from "../context.ts";
 import { optionsCode, quoted } from "../formats/advice/advised-options.ts";
+import { footnoteMark } from "../formats/advice/column-readings.ts";
 import { withoutShortYear } from "../formats/advice/date-patterns.ts";
 import {
   proposedType,
@@ -19,6 +20,7 @@ import { textFormatOf } from "../plan/codecs/text-format.ts";
 import { stringType, type Schema } from "../plan/data-type.ts";
 import { sqlName } from "../plan/functions/sql-type.ts";
 import type { ScanNode } from "../plan/plan-node.ts";
+import { findCompactDates, hasShortNumbers, withoutBounds } from "./likely-values.ts";
 import type { ReadFile } from "./propose-call.ts";
 import type { Draft } from "./table-options.ts";
 
@@ -58,6 +60,7 @@ export async function addValueOptions(
       const all = [...rows.map((row) => row[`c${index}`]), ...(more.get(index) ?? [])];
       const own = all.filter((text): text is string => typeof text === "string" && text.trim() !== "");
       if (format === "csv") return { name, texts: own, type: typeOfTexts(own, textFormatOf(scanOptions)) };
+      if (format === "excel" && hasShortNumbers(name, own)) return { name, texts: own, type, kind: "number" };
       // In JSON, quotes around a number are deliberate.
       return { name, texts: own, type, isDeclared: format === "json" && majorityOf(own) !== "date" };
     });
@@ -67,6 +70,12 @@ export async function addValueOptions(
   if (rows.length === rowsMax && typed.length > 0) {
     columns = columnsWith(await otherShapes(tutti, texts, typed));
     proposal = proposeValues(columns, source);
+  }
+  const bounded = format === "json" ? undefined : withoutBounds(columns, source);
+  if (bounded !== undefined) {
+    columns = bounded.columns;
+    proposal = bounded.proposal;
+    draft.comments.push(bounded.comment);
   }
   Object.assign(options, proposal.options);
   draft.comments.push(...commentsOf(columns, proposal));
@@ -82,6 +91,12 @@ export async function addValueOptions(
     if (options[name] !== pattern) draft.comments.push("Years of two digits are read as 1969 to 2068.");
   }
   const types = new Map(columns.map((column) => [column.name, proposedType(column, proposal)]));
+  // In a tolerant mode, a pattern would erase the dates of ISO 8601.
+  if (format === "csv" && (options["dateFormat"] ?? options["mode"]) === undefined) {
+    const [pattern, dates = []] = findCompactDates(columns) ?? [];
+    if (pattern !== undefined) options["dateFormat"] = pattern;
+    for (const { name } of dates) types.set(name, { kind: "date" });
+  }
   return schema.map((field) => ({ ...field, type: types.get(field.name) ?? field.type }));
 }
 
@@ -105,11 +120,17 @@ function commentsOf(columns: readonly SampledColumn[], proposal: ValueProposal):
   const choices = new Map<string, string>();
   const comments = columns.flatMap((column) => {
     const name = JSON.stringify(column.name);
-    const { type, options, strays: [stray] = [], choice, example } = proposal.columns.get(column.name) ?? {};
+    const { type, options, strays = [], choice, example } = proposal.columns.get(column.name) ?? {};
     if (proposedType(column, proposal).kind !== "string") {
       const other = optionsCode(choice?.options ?? {});
       if (choice !== undefined && !choices.has(other))
         choices.set(other, `Check column ${name}, which this call or ${other} can read; ${choice.difference}.`);
+      const marked = column.texts.find((text) => footnoteMark.test(text.trim()));
+      if (marked !== undefined && !choices.has("marks"))
+        choices.set(
+          "marks",
+          `The call drops the marks of footnotes, as in ${quoted(marked.trim())} of column ${name}.`,
+        );
       // The column has numbers without the option too, but other ones.
       const grouped =
         column.type.kind === "double" && options?.["thousands"] === "." ? groupedByPoints(column.texts) : undefined;
@@ -122,11 +143,13 @@ function commentsOf(columns: readonly SampledColumn[], proposal: ValueProposal):
     const marker = markers.find((one) => column.texts.includes(one));
     const nulled = marker === undefined ? [] : [`Column ${name} also has NULL for ${quoted(marker)}.`];
     if (!proposal.columns.has(column.name)) return nulled;
-    if (type !== undefined && stray !== undefined)
-      return [
-        ...nulled,
-        `Column ${name} is a string because of ${quoted(stray)}; if that means NULL, add it to nullValue.`,
-      ];
+    // Leading zeros show that the column has codes.
+    if (strays.some((text) => /^\s*0\d[\d ]*$/.test(text))) return nulled;
+    const [stray] = strays;
+    if (type !== undefined && stray !== undefined) {
+      const remedy = /^\W*\d/.test(stray) ? "" : "; if that means NULL, add it to nullValue";
+      return [...nulled, `Column ${name} is a string because of ${quoted(stray)}${remedy}.`];
+    }
     const how = conversionOf({ texts: column.texts, kind: majorityOf(column.texts) });
     return [...nulled, `Column ${name} is a string; to parse ${quoted(example ?? column.texts[0] ?? "")}, ${how}.`];
   });

@@ -68,9 +68,122 @@ test("rows with any number of further values get further columns", async () => {
 
 test("a tab after a closing quote is not taken for the separator", async () => {
   const lines = ["day,sum,currency", '2024-01-02,"1,000.5"\t,HKD', '2024-01-03,"2.5"\t,HKD', '2024-01-04,"3.5"\t,HKD'];
-  await expect(printed("tabs.csv", lines)).rejects.toThrow("characters after a closing quote");
+  expect(await printed("tabs.csv", lines)).toMatch(/sum: t.double[^]*unescapedQuotes: true/);
+});
+
+test("quotes stay in the values if no value is simply quoted", async () => {
+  expect(await printed("own-quotes.csv", ["id\ttext", '1\t"A" or "B"', "2\tC", "3\tD"])).toContain('quote: ""');
 });
 
 test("a comment says how to get the items of rows that are arrays", async () => {
   expect(await printed("arrays.json", ['{"data":[["2024-01-02",1.5],["2024-01-03",2.5]]}'])).toContain("item(0)");
+});
+
+const series = [1, 2, 3, 4, 5, 6].map((month) => `2024-0${month}-01,${month * 37},${90 - month * 7},1.${month}`);
+const payments = [
+  "2024-01-05,Shop,Food,98.3,-49.15",
+  "2024-01-11,Bar,Fun,14.1,7.05",
+  "2024-01-15,Shop,Food,8.55,-4.27",
+];
+
+test.each([
+  [
+    "changes below a series",
+    ["day,a,b,c", ...series, "", "Change,,,", "Number,3,4,5", "Share,0.1,0.2,0.3"],
+    /day: t.date[^]*until/,
+  ],
+  ["sources below their columns", ["town,low,high,mean", ...rows, ",Table 2,Table 3,Census"], /skipLastRows: 1/],
+  [
+    "a total that has a date",
+    ["day,text,kind,cost,share", ...payments, ...payments, "2024-01-25,Total balance,,,-150"],
+    /"Total balance" looks like[^]*skipLastRows: 1/,
+  ],
+  [
+    "a second table with a header of three rows",
+    ["town,low,high,mean", ...rows, "farm,2005,2010,2015", ",cows,pigs,hens", ",(k),(m),(g)", ...rows],
+    /skipRows: 4 leads to it[^]*skipLastRows: 6/,
+  ],
+  [
+    "a small table before a wider one",
+    ["currency,start,end", "EUR,1.5,2.5", "USD,3.5,4.5", "", "day,text,kind,cost,share", ...payments],
+    /cost: t.double[^]*skipRows: 0 leads to it[^]*skipRows: 4/,
+  ],
+  [
+    "numbers of weeks above their dates",
+    ["Week,1,2,3", "Ends,2024-01-05,2024-01-12,2024-01-19", ...rows, ...rows],
+    /"2024-01-05": t.double[^]*skipRows: 1/,
+  ],
+  [
+    "series that start late, below labeled rows of the header",
+    [
+      ",a,b,c,d,e",
+      "Unit,kg,kg,kg,kg,kg",
+      "Count,90,20,20,20,20",
+      ...Array.from({ length: 90 }, (_, at) => `${1930 + at}-01-01,${at}.5${at < 70 ? ",,,," : ",1,2,3,4"}`),
+    ],
+    /headerRows: 3/,
+  ],
+  [
+    "tables side by side",
+    ["East,,West,,", "town,low,,town,low", "Graz,3.5,,Linz,4.5", "Wels,1.5,,Enns,2.5", "Melk,7.5,,Ried,6.5"],
+    /"West low": t.double/,
+  ],
+  [
+    "marks of footnotes",
+    ["year,change", "2007,+1", "2008,+12*", "2009(a),-3", "2010,4"],
+    /year: t.long[^]*change: t.long[^]*drops the marks/,
+  ],
+  ["hidden counts", ["town,cases", "a,12", "b,<5", "c,40", "d,7"], /cases: t.long[^]*reads "<5" as NULL/],
+  [
+    "signs of statistical offices",
+    ["town,a,b", "x,1,#", "y,n/c,4", "z,3,. .", "w,5,6", "v,7,8"],
+    /a: t.long[^]*b: t.long/,
+  ],
+  [
+    "dates without separators",
+    ["day,order_id", "20230407,20230101", "20230427,20230102"],
+    /day: t.date[^]*order_id: t.long/,
+  ],
+  ["dates with colons", ["day,sum", "2012:03:01,1", "2012:03:07,2"], /day: t.date/],
+  ["a first row of totals", ["town,low", "Austria,100", "a,10", "b,20", "c,30", "d,40"], /"Austria" has the sums/],
+  [
+    "a note in the second column",
+    ["day,text,kind,cost,share", payments[0] ?? "", ",checked,,,", ...payments],
+    /"checked" have no number/,
+  ],
+])("the call handles %s", async (name, lines, expected) => {
+  expect(await printed(`${name}.csv`, lines)).toMatch(expected);
+});
+
+test.each([
+  ["a bound that also names a group", ["age,cases", "<5,12", "5-9,<5", "10-14,40", "15-19,7"], "nullValue: "],
+  [
+    "a code with a leading zero",
+    ["row,sum", "01,1", "12,2", "13,5", "14,9", "15,4", "Exports,3", "Imports,8"],
+    "nullValue",
+  ],
+  [
+    "a code with a space",
+    [
+      "place,sum",
+      "01 001,1",
+      "10 001,2",
+      '10 002,"5,000"',
+      "10 003,9",
+      "Rest of it,7",
+      "Abroad,4",
+      "10 004,3",
+      "10 005,6",
+    ],
+    "is a string",
+  ],
+  ["a town that starts like a sum", ["town,low", "Sumé,1", "Graz,2", "Linz,7"], "totals"],
+  ["the last row of a series", ["day,a,b,c", ...series, "Pending,3,4,5"], "skipLastRows"],
+  [
+    "a row whose number is the sum of two others",
+    ["item,n,order", ...[1, 2, 3, 4, 5].map((n) => `${n === 2 ? "total b" : "a"},${n},${n}`), "total c,6,6"],
+    "skipLastRows",
+  ],
+])("%s gets no false advice", async (name, lines, advice) => {
+  expect(await printed(`${name}.csv`, lines)).not.toContain(advice);
 });

@@ -58,7 +58,7 @@ test("comments show the choices that the file leaves open", async () => {
   const comments = code.replaceAll("\n//  ", "");
   expect(comments).toMatch(/"01\/02\/2024" is then 2024-01-02 or 2024-02-01/);
   expect(comments).toMatch(/windows-1252" for "Josè".*windows-1250" for "Josč"/);
-  expect(comments).toContain('Column "n" is a string');
+  expect(comments).toContain('reads "<5" as NULL');
 });
 
 test("values far behind the sample decide the options, too", async () => {
@@ -99,4 +99,27 @@ test("skipLastRows is not advised for several files of which only some have tota
   expect(code).toContain("separately");
   const { warnings } = await collectWarnings(() => tutti.read.csv(glob).collect());
   expect(warnings.join()).toContain("read this file separately, and pass skipLastRows: 1");
+});
+
+const sheetOf = (...rows: readonly string[]): DataFrame =>
+  tutti.read.csv(Buffer.from(rows.join("\n")), { inferSchema: false });
+const numbers = sheetOf("town,Year,people", "Graz,2023,1200", "Linz,2023,3400", "Wels,2024,5600");
+const words = sheetOf("term,meaning,source", "a,first,us", "b,second,them");
+
+test.each([
+  ["Version", sheetOf("day,by,change", "2024-01-02,Al,new", "2024-02-03,Bo,fixed"), numbers, "Second"],
+  ["General information", words, numbers, "Second"],
+  ["Terms", words, numbers, "Second"],
+  ["metadata", words, words, "metadata"],
+  ["Index", sheetOf("year,a,b", ...Array.from({ length: 9 }, (_, at) => `${2000 + at},1.5,2.5`)), numbers, "Index"],
+])("the call chooses between the sheet %s and a second one by their cells", async (sheet, first, Second, chosen) => {
+  const file = path.join(directory, `${sheet}.xlsx`);
+  await first.write.excel(file, { sheet, moreSheets: { Second } });
+  expect(await printReader(file, { print: false })).toContain(`sheet: "${chosen}"`);
+});
+
+test("years and counts that a sheet stores as strings become numbers", async () => {
+  expect(await printed("strings.xlsx", await numbers.write.toBuffer("excel"))).toMatch(
+    /Year: t.long[^]*people: t.long/,
+  );
 });

@@ -46,15 +46,20 @@ export function numberTypeOf(texts: readonly string[], format: TextFormat): Data
   return numbers.some((number) => /^-?\d{16,}$/.test(number)) ? undefined : doubleType;
 }
 
+/** The mark of a footnote after a number, as in `12*`, `2009(a)` and `3.5 p`. */
+export const footnoteMark: RegExp = /(?<=[\d%] ?)(?:\*+|[†‡]|\([a-z]\)|\[[a-z]\]|(?<= )[epr])$/;
+
 /**
  * Returns the option `numberSymbols` for a column. It is empty if dropping the symbols would lose a meaning: if the values have
- * different units, or are bounds such as `<5`. Only a currency may be missing from some values.
+ * different units, or are bounds such as `<5`. Only a currency and the marks of footnotes may be missing from some values.
  */
 export function symbolsOf(texts: readonly string[]): readonly string[] {
   const signs = new Set<string>();
   const units = new Set<string>();
   let hasBare = false;
-  for (const text of texts) {
+  for (const marked of texts) {
+    const text = marked.replace(footnoteMark, "");
+    if (text !== marked) signs.add(marked.slice(text.length));
     // The dash of `12,-` stands for no cents.
     if (/\d[.,][-−–]/.test(text)) return [];
     const [, before = "", after = ""] = /^(\D*?)(?:(?<!\p{L})[.,])?\d(?:.*\d)?\.?(\D*)$/u.exec(text) ?? [];

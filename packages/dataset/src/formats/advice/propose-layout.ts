@@ -1,11 +1,11 @@
 // The one rule that finds the table in a CSV file or a sheet, and turns its place into options.
 import type { ScanNode } from "../../plan/plan-node.ts";
-import { isFilled, type TableLayout, type TableRow } from "../text/odd-rows.ts";
+import { hasTotalWord, isFilled, type TableLayout, type TableRow } from "../text/odd-rows.ts";
 import { totalLabel } from "../text/spellings.ts";
 import { optionsCode, quoted, type AdvisedOptions } from "./advised-options.ts";
 import { findEnd, type Extent } from "./table-end.ts";
 import { linesOf, type Line } from "./table-lines.ts";
-import { findStart, widestRow, type TableStart } from "./table-start.ts";
+import { findStart, isRecord, widestRow, type TableStart } from "./table-start.ts";
 
 export interface SampledRows extends Extent {
   /** The rows after those that `skipRows` names, with the lines that this option counts. */
@@ -60,6 +60,11 @@ function textOf({ cells, filled }: Line): string {
   return quoted(cells[filled[0] ?? 0] ?? "");
 }
 
+/** Names the option that reads the table below a header. */
+function placeOf(header: Line | undefined): string {
+  return header === undefined ? "" : ` (skipRows: ${header.row.line - 1} leads to it)`;
+}
+
 function startFindings(
   lines: readonly Line[],
   { top, body, isSure }: TableStart,
@@ -84,7 +89,11 @@ function startFindings(
       : headerRows === 1
         ? "has titles above it"
         : `has a header of ${headerRows} rows`;
-  const what = `the table seems to start in line ${line} with ${textOf(first)}, and ${header}`;
+  const record = lines.slice(0, top).findIndex(isRecord);
+  const above = lines[record - 1];
+  const other =
+    above !== undefined && above.filled.length > 2 ? `; another table seems to precede it${placeOf(above)}` : "";
+  const what = `the table seems to start in line ${line} with ${textOf(first)}, and ${header}${other}`;
   return [{ kind: headerRows === 0 && line === firstLine ? "noHeader" : "start", what, options, isSure }];
 }
 
@@ -98,7 +107,7 @@ function endFindings(
   const skipped = given["skipLastRows"];
   const gap = lines.findIndex(({ isApart }, at) => at > 0 && isApart);
   // A comment leaves a gap between lines, too.
-  const endsAtGap = gap === end.notes && given["comment"] === undefined && (extent.isWhole || end.hasOtherTable);
+  const endsAtGap = gap === end.notes && given["comment"] === undefined && (extent.isWhole || end.other !== undefined);
   const usesGap = given["until"] !== undefined || (endsAtGap && skipped === undefined);
   const skipLastRows = (usesGap && gap > 0 ? gap : lines.length) - end.totals;
   const isDecided = skipped === 0 || Number(skipped) >= skipLastRows || (!usesGap && !extent.hasEnd);
@@ -111,10 +120,10 @@ function endFindings(
       totalLabel.test(total.cells[total.filled[0] ?? 0] ?? "") &&
       lines.filter(({ cells, filled }) => totalLabel.test(cells[filled[0] ?? 0] ?? "")).length === 1;
     const totalCount = end.notes - end.totals;
+    const label = total.cells.find(hasTotalWord);
+    const name = label === undefined ? textOf(total) : quoted(label);
     const subject =
-      totalCount === 1
-        ? `the row ${textOf(total)} looks like a row of`
-        : `${totalCount} rows, from ${textOf(total)} on, look like`;
+      totalCount === 1 ? `the row ${name} looks like a row of` : `${totalCount} rows, from ${name} on, look like`;
     const what = `${subject} totals, which a sum would count again`;
     findings.push({ kind: isLabeled ? "labeledTotals" : "totals", what, options: { skipLastRows }, isSure: false });
   }
@@ -125,7 +134,9 @@ function endFindings(
       count === 1
         ? `the last row, ${textOf(note)}, looks`
         : `the last ${extent.isWhole ? `${count} ` : ""}rows, from ${textOf(note)} on, look`;
-    const what = `${these} like ${end.hasOtherTable ? "another table" : count === 1 ? "a note" : "notes"}`;
+    const next = lines.slice(end.other).find(({ filled }) => filled.length > 1);
+    const other = `another table${extent.isWhole ? placeOf(next) : ""}`;
+    const what = `${these} like ${end.other !== undefined ? other : count === 1 ? "a note" : "notes"}`;
     findings.push({
       kind: "notes",
       what,

@@ -6,7 +6,7 @@ import { typeOfTexts } from "../csv/guess-type.ts";
 import { spellingOf } from "../text/spellings.ts";
 import { isIdentifier, majorityOf } from "../text/string-columns.ts";
 import type { AdvisedOptions } from "./advised-options.ts";
-import { declaredTest, formatWith } from "./column-readings.ts";
+import { declaredTest, footnoteMark, formatWith } from "./column-readings.ts";
 import { readDates } from "./read-dates.ts";
 import { readNumbers } from "./read-numbers.ts";
 
@@ -112,11 +112,16 @@ function compact(text: string): string {
   return text.trim().replace(/^(\d+)\. ?(\d+)\. ?(\d+)\.?/, "$1.$2.$3");
 }
 
+const withheld = /^(?:not (?:available|applicable|published|reported)|suppressed|confidential)$/i;
+
 /** True for words for NULL, and for the signs with which statistical offices replace a number. */
 export function isPlaceholder(text: string): boolean {
   return (
     spellingOf(text) === "missing" ||
-    /^(?:[:*…/_~]+|[xX]|\[[a-z]{1,3}\]|\((?:[A-Z]|NA)\)|n\.?[dp]\.?|k\. ?A\.|s\.?o\.?)$/.test(text)
+    /^(?:[:*…/_~#]+|[xX]|\[[a-z]{1,3}\]|\((?:[A-Z]|NA)\)|n\.?[dp]\.?|n[./][cers]\.?|k\. ?A\.|s\.?o\.?|·|\.(?: \.)+)$/.test(
+      text,
+    ) ||
+    withheld.test(text)
   );
 }
 
@@ -126,7 +131,8 @@ function isWordForNull(text: string, others: readonly SampledColumn[]): boolean 
   if (!isPlaceholder(word)) return false;
   return others.every(({ texts }) => {
     if (!texts.includes(text)) return true;
-    if (word !== "NA") return !/^(?:none|nil|nan?|missing|unknown|x|\*+)$/i.test(word) || word === "NaN";
+    if (withheld.test(word)) return false;
+    if (word !== "NA") return !/^(?:none|nil|nan?|missing|unknown|x|[*#]+)$/i.test(word) || word === "NaN";
     return !texts.some((other) => other !== text && /^[A-Z]{2}$/.test(other.trim()));
   });
 }
@@ -151,6 +157,7 @@ function partOf(
     if (/^\d{4}-\d\d-\d\d(?:[T ]\d\d:\d\d(?::\d\d)?)?$/.test(word)) return "strays";
     if (spellingOf(compact(word)) === kind || (kind === "date" && isDeclared === true && /^\d{8}$/.test(word)))
       return "values";
+    if (kind === "number" && spellingOf(word.replace(footnoteMark, "").trim()) === kind) return "values";
     return isMarker(text) ? "markers" : "strays";
   });
   return { ...column, values: values.map((text) => text.trim()), markers, strays };

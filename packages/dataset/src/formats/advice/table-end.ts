@@ -8,7 +8,8 @@ export interface TableEnd {
   readonly totals: number;
   /** The first note, or the start of another table. The number of rows: there is neither. */
   readonly notes: number;
-  readonly hasOtherTable: boolean;
+  /** The start of another table. undefined: there is none. */
+  readonly other: number | undefined;
   /** True if an empty row sets the notes apart, and none of them has a number or a date of the table. */
   readonly isSure: boolean;
 }
@@ -22,24 +23,21 @@ export interface Extent {
 
 /** Maximum number of rows of totals, such as a subtotal and a total. */
 const totalsMax = 3;
+/** Maximum number of rows in the header of another table. */
+const headerRowsMax = 4;
 
 /** `header`: the last row of the header. undefined: there is none. */
 export function findEnd(lines: readonly Line[], header: Line | undefined, { hasEnd, isWhole }: Extent): TableEnd {
   const shape = shapeOf(lines);
-  const other = lines.findIndex((line, at) => {
-    if (at === 0) return false;
-    if (line.isApart && shape.kinds.size === 0) return header !== undefined && variesHeader(line, header);
-    if (line.isApart || isNarrower(lines, at)) return startsTable(lines, at, shape);
-    const next = line.filled.length === 1 ? lines[at + 1] : line;
-    const isNew = next !== undefined && next.cells.join() !== header?.cells.join() && isFullHeader(next, shape);
-    return isWhole && isNew && startsTable(lines, at, shape);
-  });
-  const hasOtherTable = other > 0;
-  const own = hasOtherTable ? lines.slice(0, other) : lines;
-  if (!hasEnd && !hasOtherTable) return { totals: own.length, notes: own.length, hasOtherTable, isSure: false };
+  const other = findOtherTable(lines, header, { shape, isWhole });
+  const hasOtherTable = other !== undefined;
+  const own = lines.slice(0, other);
+  if (!hasEnd && !hasOtherTable) return { totals: own.length, notes: own.length, other, isSure: false };
+  const isSummary = summaryTest(own, shape);
   const fields = lines.find((line) => isSolid(line, shape))?.row.values.length ?? 0;
   const last = own.findLastIndex(
-    (line) => isSolid(line, shape) && (line.row.values.length >= fields || !isNote(line, own, shape)),
+    (line) =>
+      isSolid(line, shape) && !isSummary(line) && (line.row.values.length >= fields || !isNote(line, own, shape)),
   );
   const isBeyond = (line: Line): boolean =>
     line.isApart || isNote(line, own, shape) || (line.row.values.length < fields && !isData(line, shape));
@@ -53,7 +51,39 @@ export function findEnd(lines: readonly Line[], header: Line | undefined, { hasE
     !hasOtherTable &&
     below[0]?.isApart === true &&
     below.every((line) => !isData(line, shape) && line.filled.length <= 2);
-  return { totals, notes, hasOtherTable, isSure };
+  return { totals, notes, other, isSure };
+}
+
+function findOtherTable(
+  lines: readonly Line[],
+  header: Line | undefined,
+  { shape, isWhole }: { readonly shape: Shape; readonly isWhole: boolean },
+): number | undefined {
+  let other = lines.findIndex((line, at) => {
+    if (at === 0) return false;
+    if (line.isApart && shape.kinds.size === 0) return header !== undefined && variesHeader(line, header);
+    if (line.isApart || isNarrower(lines, at)) return startsTable(lines, at, shape);
+    const next = line.filled.length === 1 ? at + 1 : at;
+    const isNew =
+      isFullHeader(lines.slice(next, next + headerRowsMax + 1), shape) &&
+      lines[next]?.cells.join() !== header?.cells.join();
+    return isWhole && isNew && startsTable(lines, at, shape);
+  });
+  if (other < 0) return undefined;
+  // A row of years may be the top of its header.
+  const { values, periods } = fitOf(lines[other - 1] as Line, shape);
+  if (values === 0 && periods > 1 && lines[other]?.isApart === false) other -= 1;
+  return other;
+}
+
+/** Returns the test for a row such as `Average` or `Change` in a series, whose other rows start with a date or have a year in their label. */
+function summaryTest(lines: readonly Line[], { used: [first = 0] }: Shape): (line: Line) => boolean {
+  const labels = lines.slice(0, 200).flatMap(({ cells, filled }) => (filled.length > 1 ? (cells[first] ?? "") : []));
+  const periods = labels.filter(
+    (label) => /^(?:Q\d\W*)?(?:19|20)\d\d(?!\d)/.test(label) || cellKindOf(label) === "date",
+  );
+  const isSeries = periods.length > 3 && periods.length > 0.6 * labels.length;
+  return ({ cells }) => isSeries && /^\D+$/.test(cells[first] ?? "") && !hasTotalWord(cells[first]);
 }
 
 /** True if a row has most names of the header, and another one. */
@@ -62,11 +92,13 @@ function variesHeader({ cells }: Line, header: Line): boolean {
   return count > 1 && count < header.filled.length && 2 * count > header.filled.length;
 }
 
-/** True if a row has different names above most columns of numbers, which a row with missing values has not. */
-function isFullHeader(line: Line, shape: Shape): boolean {
-  const { words } = fitOf(line, shape);
-  const names = new Set([...shape.kinds.keys()].map((at) => line.cells[at]).filter(Boolean));
-  return words > 2 && 4 * words >= 3 * shape.kinds.size && names.size > 1;
+/** True if the first row has different names above most numbers of the next row of data, which a row with missing values has not. */
+function isFullHeader([line, ...below]: readonly Line[], shape: Shape): boolean {
+  const words = line === undefined ? 0 : fitOf(line, shape).words;
+  if (words <= 2) return false;
+  const row = below.find((one) => isData(one, shape));
+  const names = new Set([...shape.kinds.keys()].map((at) => line?.cells[at]).filter(Boolean));
+  return 4 * words >= 3 * (row === undefined ? shape.kinds.size : fitOf(row, shape).values) && names.size > 1;
 }
 
 /** True if a row and the next one have another number of fields than the row before. */
@@ -80,12 +112,14 @@ function startsTable(lines: readonly Line[], from: number, shape: Shape): boolea
   const next = lines.slice(from, from + 5);
   const at = next.findIndex(({ filled }) => filled.length > 1);
   const header = next[at];
-  const row = lines[from + at + 1];
-  if (header === undefined || row === undefined || !hasNames(header, shape) || fitOf(header, shape).values > 0)
-    return false;
+  const below = lines.slice(from + at + 1, from + at + 1 + headerRowsMax);
+  if (header === undefined || !hasNames(header, shape) || fitOf(header, shape).values > 0) return false;
   const hasValues = ({ cells }: Line): boolean => cells.some((cell) => /^(?:number|date)$/.test(cellKindOf(cell)));
+  // Further rows of the header have names too.
+  const row = below.find((line) => hasValues(line) || fitOf(line, shape).words < 2);
   return (
     !header.cells.some((cell) => cellKindOf(cell) === "number") &&
+    row !== undefined &&
     hasValues(row) &&
     lines.slice(0, from).some((line) => isSolid(line, shape))
   );
@@ -106,6 +140,8 @@ function isNote(line: Line, lines: readonly Line[], shape: Shape): boolean {
     (line.filled.length < shape.width ? values === 0 || line.filled.length <= 2 : values === 0 && words > 1)
   )
     return true;
+  // Sources or remarks may stand below their columns.
+  if (at !== shape.used[0] && words > 1 && words === line.filled.length) return true;
   if (line.filled.length > 2 || values > 0) return false;
   const others = lines
     .slice(0, 200)
@@ -126,23 +162,26 @@ function isTotal(lines: readonly Line[], shape: Shape, isWhole: boolean): boolea
   const last = lines.at(-1) as Line;
   const labelOf = ({ cells, filled }: Line): string => cells[filled[0] ?? 0] ?? "";
   const above = lines.slice(0, -1);
+  const countsUp = (at: number): boolean =>
+    above.length > 3 &&
+    above.slice(-3).every(({ cells }, index) => Number(cells[at]) + 3 - index === Number(last.cells[at]));
   const numbers = last.filled.filter(
-    (at) => shape.kinds.get(at) === "number" && /^(?:number|year)$/.test(cellKindOf(last.cells[at])),
+    (at) => !countsUp(at) && shape.kinds.get(at) === "number" && /^(?:number|year)$/.test(cellKindOf(last.cells[at])),
   );
   if (numbers.length === 0) return false;
   if (totalLabel.test(labelOf(last)) && !above.some((line) => labelOf(line) === labelOf(last))) return true;
   const [first = 0] = shape.used;
   const hasWord = last.cells.some(hasTotalWord);
+  const lacking = shape.used.filter((at) => !last.cells[at] && above.every(({ cells }) => cells[at]));
+  const isOnlyTotal = hasWord && !above.some(({ cells }) => cells.some(hasTotalWord));
   // The sale of all that was bought has the sum too, but it also has a date and a description.
   const kinds = last.cells.map((cell) => cellKindOf(cell));
   if (!hasWord && (kinds.includes("date") || kinds.filter((kind) => kind === "text").length > 2)) return false;
-  // A label among dates, or in a row that lacks most values, is no name.
-  if (
-    hasWord &&
-    (shape.kinds.has(first) ? cellKindOf(last.cells[first]) === "text" : 2 * last.filled.length <= shape.width) &&
-    !above.some(({ cells }) => cells.some(hasTotalWord))
-  )
-    return true;
+  // A label among dates, or in a row that lacks values, is no name.
+  const isOdd = shape.kinds.has(first)
+    ? cellKindOf(last.cells[first]) === "text"
+    : 2 * last.filled.length <= shape.width;
+  if (isOnlyTotal && (isOdd || (lacking.length > 1 && above.length > 3))) return true;
   const parts = above.filter((line) => !/^(?:sub|grand )?-?total|total$/i.test(labelOf(line)));
   const lacksLabel = last.cells[first] === "" && parts.every(({ cells }) => cells[first] !== "");
   const isMarked = lacksLabel || hasWord;

@@ -1,4 +1,4 @@
-import { cellKindOf, fitOf, hasNames, isSolid, shapeOf, type Line, type Shape } from "./table-lines.ts";
+import { cellKindOf, fitOf, hasNames, isData, isSolid, shapeOf, type Line, type Shape } from "./table-lines.ts";
 
 /** The head of a table, by positions among the rows that are not empty. */
 export interface TableStart {
@@ -16,6 +16,8 @@ export interface TableStart {
 const headRows = 60;
 /** Maximum number of rows that continue a header, above and below its widest row. */
 const moreRowsMax = 3;
+/** Maximum number of rows of a table that only sums up a larger one below it. */
+const smallRowsMax = 5;
 
 /** Finds the header. `isAtTop`: the first row belongs to it. undefined: the rows do not tell. */
 export function findStart(lines: readonly Line[], isAtTop: boolean): TableStart | undefined {
@@ -27,9 +29,18 @@ export function findStart(lines: readonly Line[], isAtTop: boolean): TableStart 
   // Below an empty corner, the column of dates may have the labels of further rows of the header, such as `Unit`.
   const hasLabels = shape.kinds.get(first) === "date" && head[from]?.cells[first] === "";
   const isLabeled = (line: Line | undefined): boolean => hasLabels && cellKindOf(line?.cells[first]) === "text";
-  const data = head.findIndex(
-    (line, at) => at >= from && isSolid(line, shape) && !isLabeled(line) && !numbersColumns(line, shape),
-  );
+  const firstRow = (fits: typeof isData): number =>
+    head.findIndex(
+      (line, at) =>
+        at >= from &&
+        fits(line, shape) &&
+        !isLabeled(line) &&
+        !numbersColumns(line, shape) &&
+        !datesColumns(head[at + 1], shape),
+    );
+  const solid = firstRow(isSolid);
+  // Most series of a table may start later than its first one.
+  const data = solid < 0 && hasLabels ? firstRow(isData) : solid;
   if (data < 0) return undefined;
   let main = -1;
   for (let at = from; at < data; at += 1) {
@@ -53,6 +64,12 @@ export function findStart(lines: readonly Line[], isAtTop: boolean): TableStart 
   return { top, body, hasCompleteEnd, isSure: hasCompleteEnd && top === main && areTitles(head, top) && from === 0 };
 }
 
+/** True for a row of dates above columns of numbers. A row of numbers above it counts weeks or months. */
+function datesColumns(line: Line | undefined, { kinds }: Shape): boolean {
+  const own = [...kinds].flatMap(([at, kind]) => (kind === "number" ? cellKindOf(line?.cells[at]) : []));
+  return own.filter((kind) => kind === "date").length > 2 && !own.includes("number");
+}
+
 /** True for a row such as `1, 2, 3` that lacks the label or the date of a row of data. */
 function numbersColumns({ cells, filled }: Line, { used, kinds }: Shape): boolean {
   const countsUp =
@@ -61,18 +78,23 @@ function numbersColumns({ cells, filled }: Line, { used, kinds }: Shape): boolea
   return countsUp && (cells[first] === "" || kinds.get(first) !== "number");
 }
 
+/** True for a row that is more than a title, or than a pair such as `Balance: 12.50`. */
+export function isRecord({ filled, cells }: Line): boolean {
+  return filled.length > 2 && cells.some((cell) => cellKindOf(cell) === "number");
+}
+
 /** Some exports begin with a small table about the large one. Returns the position of the large one, or 0. */
 function startOfLargerTable(lines: readonly Line[]): number {
-  const rowsAbove = (at: number): number =>
-    lines
-      .slice(0, at)
-      .filter(({ filled, cells }) => filled.length > 2 && cells.some((cell) => cellKindOf(cell) === "number")).length;
   const found = lines.slice(0, headRows).findIndex((line, at) => {
-    if (!line.isApart || line.filled.length < 2 || rowsAbove(at) !== 1) return false;
+    if (!line.isApart || line.filled.length < 2) return false;
+    const above = lines.slice(0, at).filter(isRecord);
+    if (above.length === 0 || above.length > smallRowsMax) return false;
     const end = lines.findIndex(({ isApart }, index) => index > at && isApart);
     const block = lines.slice(at, end < 0 ? undefined : end);
+    const isWider = lines.slice(0, at).every(({ filled }) => filled.length < line.filled.length);
+    if (isWider ? block.length <= above.length : above.length > 1 || block.length <= 2) return false;
     const shape = shapeOf(block);
-    return block.length > 2 && hasNames(line, shape) && isComplete(line, shape) && fitOf(line, shape).words > 0;
+    return hasNames(line, shape) && isComplete(line, shape) && fitOf(line, shape).words > 0;
   });
   return Math.max(0, found);
 }

@@ -53,7 +53,9 @@ export function warnOfLayout(
       ? layoutHint(layout, "start", "notes", "emptyRows", "syntax", ...ofSums)
       : layoutHint(layout, "notes");
   // A malformed row has its own error or warning.
-  const isMalformed = ["mode", "quote", "escape"].some((name) => layout?.options[name] !== undefined);
+  const isMalformed = ["mode", "quote", "escape", "unescapedQuotes"].some(
+    (name) => layout?.options[name] !== undefined,
+  );
   if (hint === undefined || isMalformed || options["readsAsSpark"] === true) return;
   const keep = layout?.refusal ? `; to keep the rows as they are, pass ${layout.refusal}` : "";
   warnOnce("TUTTI_UNCLEAR_TABLE", hideSecrets(`${layout?.place}: ${hint}${keep}`));
@@ -79,7 +81,7 @@ export function hasEdgeOptions({ headerRows, until, skipLastRows, skipEmptyRows 
 }
 
 export function hasTotalWord(text: string | undefined): boolean {
-  return /total|\bsum(?:me|a)?\b|gesamt|totaal|celkem|razem/i.test(text ?? "");
+  return /total|\bsum(?:me|a)?(?![\wÀ-ž])|gesamt|totaal|celkem|razem|итого|всего|[合总総][计計]/i.test(text ?? "");
 }
 
 /** Returns the number in a string with any symbols. 0: it has none. */

@@ -26,16 +26,18 @@ export function createRowFilter<Row>(options: ScanNode["options"], keep: (row: R
 /** Joins the rows of a header. The name of a group also stands for the empty cells to its right, as long as names follow below them. */
 export function joinedNames(rows: readonly (readonly (string | undefined)[])[]): readonly (string | undefined)[] {
   const last = rows.at(-1) ?? [];
-  const startsGroup = last[0] !== undefined && last.includes(last[0], 1);
+  const recurs = (column: number): boolean =>
+    last[column] !== undefined && last.indexOf(last[column]) < last.lastIndexOf(last[column]);
   let groups: readonly string[] = [];
   return Array.from({ length: Math.max(...rows.map(({ length }) => length)) }, (_, column) => {
     const own = rows.map((row) => row[column]?.trim().replaceAll(/\s+/g, " ") ?? "");
     const first = own.findIndex((name) => name !== "");
     const parts = first < 0 ? [] : [...groups.slice(0, first), ...own.slice(first)];
     // The first column has the labels of the rows, and is no group unless its last name recurs.
-    groups = own.map((_, at) =>
-      (column > 0 || startsGroup) && own.slice(at + 1).some(Boolean) ? (parts[at] ?? "") : "",
-    );
+    // Between tables that stand side by side, the name of a group may be above an empty column.
+    const isGroup = (at: number): boolean =>
+      at < own.length - 1 && (column === 0 ? recurs(0) : own.slice(at + 1).some(Boolean) || recurs(column + 1));
+    groups = own.map((_, at) => (isGroup(at) ? (parts[at] ?? "") : ""));
     return parts.filter((name) => name !== "").join(" ") || undefined;
   });
 }

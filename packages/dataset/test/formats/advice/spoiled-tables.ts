@@ -47,7 +47,7 @@ export function spoiledTable(prng: Prng): SpoiledTable {
     (y, m, d) => `${Number(m)}/${Number(d)}/${y}`,
     (y, m, d) => `${d} ${months[Number(m) - 1]} ${y}`,
   );
-  const marker = pick("", "n/a", "-");
+  const marker = pick("", "n/a", "-", "n/c");
   const clean = Array.from({ length: 6 + below(20) }, (_, index) => ({
     town: towns[encoding][index % 5] ?? "",
     // The first date tells the day from the month.
@@ -55,11 +55,12 @@ export function spoiledTable(prng: Prng): SpoiledTable {
     cents: (index % 4 === 3 ? -1 : 1) * (101 + 10 * below(50_000)),
     units: index === 2 ? null : 1 + below(90),
   }));
-  const body = clean.map(({ town, day, cents, units }) => [
+  const mark = pick("", "", "*", " (a)");
+  const body = clean.map(({ town, day, cents, units }, index) => [
     town,
     spellDate(...(day.split("-") as [string, string, string])),
     spellAmount(cents),
-    String(units ?? marker),
+    String(units ?? marker) + (index === 4 ? mark : ""),
   ]);
   const titles = pick(
     [],
@@ -72,14 +73,27 @@ export function spoiledTable(prng: Prng): SpoiledTable {
   const header = pick([names], [names], [["", "", "Sales", ""], names], [names, ["", "", "(net)", "(pieces)"]]);
   const sum = (key: "cents" | "units"): number => clean.reduce((total, row) => total + (row[key] ?? 0), 0);
   const totals = pick([], [], [[pick("Total", "All towns", ""), "", spellAmount(sum("cents")), String(sum("units"))]]);
-  const notes = pick([], [], [[], ["Counted by the office"], ["Not audited"]], [["Source: own count"]], [[], []]);
+  const other = [["Staff"], ["office", "since", "pay", "heads"], ["", "(day)", "(gross)", "(all)"], body[0] ?? []];
+  const notes = pick(
+    [],
+    [],
+    [[], ["Counted by the office"], ["Not audited"]],
+    [["Source: own count"]],
+    [[], []],
+    [[], ...other],
+  );
   const gap = pick([], [], [[]]);
   const cells = [...titles, ...header, ...body.slice(0, 4), ...gap, ...body.slice(4), ...totals, ...notes];
   const separator = pick(",", ";", "\t");
   const isPadded = pick(true, false);
+  const field = pick<(cell: string) => string>(
+    (cell) => csvField(cell, { separator }),
+    (cell) => csvField(cell, { separator }),
+    (cell) => (/^\d|^-/.test(cell) ? csvField(cell, { separator }) : `"${cell}"`),
+  );
   const lines = cells.map((row) =>
     (isPadded ? names.map((_, at) => row[at] ?? "") : row)
-      .map((cell) => (cell === "" || cell.startsWith('"') ? cell : csvField(cell, { separator })))
+      .map((cell) => (cell === "" || cell.startsWith('"') ? cell : field(cell)))
       .join(separator),
   );
   const lineEnd = pick("\n", "\r\n");

@@ -1,0 +1,71 @@
+// Readings that are likely, but too unsure for a warning. Only the printed call proposes them, because its reader sees the schema.
+import { quoted } from "../formats/advice/advised-options.ts";
+import { dateParserOf } from "../formats/advice/date-patterns.ts";
+import {
+  proposedType,
+  proposeValues,
+  type SampledColumn,
+  type ValueProposal,
+  type ValueSource,
+} from "../formats/advice/propose-values.ts";
+import { isIdentifier } from "../formats/text/string-columns.ts";
+import { isNumeric } from "../plan/data-type.ts";
+
+/** More bounds than these are measurements. */
+const boundsMax = 2;
+
+/** Proposes NULL for bounds such as `<5`, which hide small counts. undefined: there are none, or a column with one would stay a string. */
+export function withoutBounds(
+  all: readonly SampledColumn[],
+  source: ValueSource,
+):
+  | { readonly columns: readonly SampledColumn[]; readonly proposal: ValueProposal; readonly comment: string }
+  | undefined {
+  const isBound = (text: string): boolean => /^ *< ?\d+ *$/.test(text);
+  const bounds = [...new Set(all.flatMap(({ texts }) => texts.filter(isBound)))];
+  if (bounds.length === 0 || bounds.length > boundsMax) return undefined;
+  const nullValues = [...(source.scan.nullValues ?? []), ...bounds];
+  const columns = all.map((column) => ({ ...column, texts: column.texts.filter((text) => !isBound(text)) }));
+  const proposal = proposeValues(columns, { ...source, scan: { ...source.scan, nullValues } });
+  const changed = columns.filter((_, at) => all[at]?.texts.some(isBound));
+  if (!changed.every((column) => isNumeric(proposedType(column, proposal)))) return undefined;
+  const what = `${bounds.map(quoted).join(" and ")} as NULL, such as in column ${JSON.stringify(changed[0]?.name)}`;
+  return {
+    columns,
+    proposal: { ...proposal, options: { nullValue: nullValues, ...proposal.options } },
+    comment: `The call reads ${what}, so sums lack these values. To keep them, declare strings and shorten nullValue.`,
+  };
+}
+
+function namesIds(name: string): boolean {
+  return isIdentifier({ name, spelled: ["-"], others: [] });
+}
+
+/** True for strings of four digits, which are years or counts more often than codes. */
+export function hasShortNumbers(name: string, texts: readonly string[]): boolean {
+  return texts.length > 0 && texts.every((text) => /^[1-9]\d{3}$/.test(text)) && !namesIds(name);
+}
+
+/** The forms of dates that inference takes for numbers or for text. */
+const compactDates: Readonly<Record<string, RegExp>> = {
+  yyyyMMdd: /^(?:19|20)\d{6}$/,
+  "yyyy:MM:dd": /^\d{4}:/,
+  yyyy年M月d日: /^\d{4}年/,
+};
+
+/** Returns the columns in which each value is a date of one such form. undefined: there are none. */
+export function findCompactDates(
+  columns: readonly SampledColumn[],
+): readonly [pattern: string, columns: readonly SampledColumn[]] | undefined {
+  for (const [pattern, form] of Object.entries(compactDates)) {
+    const parse = dateParserOf(pattern);
+    const dates = columns.filter(
+      ({ name, texts }) =>
+        texts.length > 0 &&
+        texts.every((text) => form.test(text.trim()) && parse(text.trim()) !== undefined) &&
+        !namesIds(name),
+    );
+    if (dates.length > 0) return [pattern, dates];
+  }
+  return undefined;
+}
