@@ -33,6 +33,28 @@ export interface CsvRecord {
   readonly lineEnds: number;
   /** True if a quote is not closed, or text follows a closing quote. */
   readonly isMisquoted: boolean;
+  /** The pattern that the record matches. Its values are parsed at their first use. undefined: they are parsed. */
+  readonly plain?: PlainPattern;
+}
+
+/**
+ * A pattern for lines that add nothing to the records before them. Such a line has as many values as the header, and no odd quotes.
+ * It is neither empty nor a row of totals. Its values change no inferred type, and have no white space at their ends.
+ */
+export interface PlainPattern {
+  /** Sticky. It includes the line end. */
+  readonly line: RegExp;
+  /** True if the line at `start` has a value in a column that is neither empty nor a string for NULL. */
+  readonly hasValue: (start: number, column: number) => boolean;
+}
+
+/** Takes each parsed record. Returns the pattern for the next lines; undefined: there is none. */
+export type PatternLearner = (record: CsvRecord) => PlainPattern | undefined;
+
+interface PlainSource {
+  readonly text: string;
+  readonly syntax: CsvSyntax;
+  readonly plain: PlainPattern;
 }
 
 interface BareRecord extends Omit<CsvRecord, "line" | "linesBefore" | "lineEnd"> {
@@ -50,20 +72,29 @@ export interface CsvText {
 }
 
 /** Cuts a text into records, as RFC 4180 says. Skips blank lines, unless rows are known to have one value. */
-export function parseCsv({ text, reachesEnd }: CsvText, syntax: CsvSyntax): CsvRecord[] {
+export function parseCsv({ text, reachesEnd }: CsvText, syntax: CsvSyntax, learn?: PatternLearner): CsvRecord[] {
   const records: CsvRecord[] = [];
   let line = 1;
   let linesBefore = 0;
   let width = 0;
   const special = specialCharsOf(syntax);
+  let learnedCount = 0;
   for (let at = 0; at < text.length;) {
+    if (learn !== undefined && learnedCount < records.length) {
+      const plain = learn(records[learnedCount] as CsvRecord);
+      const count = records.length;
+      if (plain !== undefined) at = addPlainRecords(records, { text, syntax, plain }, { start: at, line, linesBefore });
+      line += records.length - count;
+      linesBefore += records.length - count;
+      learnedCount = records.length;
+      continue;
+    }
     special.lastIndex = at;
     const end = special.test(text) ? special.lastIndex - 1 : at;
     const lineEnd = text[end] === "\r" ? "\r\n" : "\n";
     // A whole line without quotes and comments only needs to be split.
     if (end > at && text.startsWith(lineEnd, end)) {
-      const values: (string | undefined)[] = text.slice(at, end).split(syntax.separator);
-      for (let index = 0; (index = values.indexOf("", index)) >= 0;) values[index] = undefined;
+      const values = splitLine(text.slice(at, end), syntax);
       records.push({ start: at, end, values, lineEnds: 0, isMisquoted: false, line, linesBefore, lineEnd });
       at = end + lineEnd.length;
       width = values.length;
@@ -102,6 +133,57 @@ export function parseCsv({ text, reachesEnd }: CsvText, syntax: CsvSyntax): CsvR
     linesBefore += 1;
   }
   return records;
+}
+
+function splitLine(line: string, { separator }: CsvSyntax): CsvRecord["values"] {
+  const values: (string | undefined)[] = line.split(separator);
+  for (let index = 0; (index = values.indexOf("", index)) >= 0;) values[index] = undefined;
+  return values;
+}
+
+/** Adds a record for each of the next lines that match the pattern. Returns the start of the first other line. */
+function addPlainRecords(
+  records: CsvRecord[],
+  source: PlainSource,
+  first: Pick<CsvRecord, "start" | "line" | "linesBefore">,
+): number {
+  const expression = source.plain.line;
+  let { start, line, linesBefore } = first;
+  for (expression.lastIndex = start; expression.test(source.text); start = expression.lastIndex)
+    records.push(new PlainRecord(source, start, line++, linesBefore++));
+  return start;
+}
+
+class PlainRecord implements CsvRecord {
+  readonly lineEnds = 0;
+  readonly isMisquoted = false;
+  readonly start: number;
+  readonly end: number;
+  readonly line: number;
+  readonly linesBefore: number;
+  readonly lineEnd: string;
+  readonly plain: PlainPattern;
+  readonly #source: PlainSource;
+  #values: CsvRecord["values"] | undefined;
+
+  /** The expression of the source has just matched the line. */
+  constructor(source: PlainSource, start: number, line: number, linesBefore: number) {
+    const next = source.plain.line.lastIndex;
+    this.#source = source;
+    this.plain = source.plain;
+    this.start = start;
+    this.line = line;
+    this.linesBefore = linesBefore;
+    this.lineEnd = source.text[next - 2] === "\r" ? "\r\n" : "\n";
+    this.end = next - this.lineEnd.length;
+  }
+
+  get values(): CsvRecord["values"] {
+    if (this.#values !== undefined) return this.#values;
+    const { text, syntax } = this.#source;
+    const line = text.slice(this.start, this.end);
+    return (this.#values = line.includes(syntax.quote) ? recordAt(line, 0, syntax).values : splitLine(line, syntax));
+  }
 }
 
 /** Finds the next line end, quote or comment. An expression for the text before it can overflow the stack on a long line. */

@@ -1,3 +1,4 @@
+import { escapeRegExp } from "../../base/escape-reg-exp.ts";
 import { startsWithDate } from "../../base/month-end.ts";
 import { dayPattern, instantPattern, localPattern } from "../../plan/codecs/text-codec.ts";
 import { expressionOf, hasZone, type TextFormat } from "../../plan/codecs/text-format.ts";
@@ -48,11 +49,35 @@ export interface GuessFormat extends TextFormat {
 /** A time of day in ISO 8601 that no timestamp has. The engine reads `24:00:00` as the next midnight. */
 const impossibleClock = /^.{11}(?:2[5-9]|[3-9]|24:(?!00(?::00(?:\.0+)?)?(?![:.\d]))|\d\d:(?:\d\d:)?[6-9])/;
 
-/** Guesses the type of a column from some of its strings. A string of the guessed type has no other meaning: `00017` stays a string. */
-export function createTypeGuess(format: GuessFormat): {
+const usualLong = String.raw`0|-?[1-9]\d{0,14}`;
+const usualDay = String.raw`\d{4}-(?:(?:0[1-9]|1[0-2])-(?:0[1-9]|1\d|2[0-8])|(?:0[13-9]|1[0-2])-(?:29|30)|(?:0[13578]|1[02])-31)`;
+const usualClock = String.raw`[T ](?:[01]\d|2[0-3]):[0-5]\d(?::[0-5]\d(?:\.\d{1,6})?)?`;
+
+/** Returns a pattern for common strings that cannot change a guess of this kind. No string matches it in two ways. undefined: there is none. */
+export function absorbedBy(kind: TextKind | undefined, format: TextFormat): string | undefined {
+  if ((format.date ?? format.timestamp) !== undefined || format.thousands !== "") return undefined;
+  const point = escapeRegExp(format.decimal);
+  const patterns: Partial<Record<TextKind, string>> = {
+    boolean: "true|false|True|False|TRUE|FALSE",
+    long: usualLong,
+    wideLong: String.raw`0|-?[1-9]\d{0,17}`,
+    double: String.raw`(?:${usualLong}|-0(?=${point}\d))(?:${point}\d+)?`,
+    date: usualDay,
+    timestampNtz: `${usualDay}(?:${usualClock})?`,
+    timestamp: String.raw`${usualDay}${usualClock} ?(?:Z|[+-]\d\d(?::?\d\d)?)`,
+  };
+  return kind && patterns[kind] && `(?:${patterns[kind]})`;
+}
+
+export interface TypeGuess {
   readonly add: (text: string) => void;
+  /** undefined: no string was added. */
+  readonly kind: TextKind | undefined;
   readonly type: DataType;
-} {
+}
+
+/** Guesses the type of a column from some of its strings. A string of the guessed type has no other meaning: `00017` stays a string. */
+export function createTypeGuess(format: GuessFormat): TypeGuess {
   const dates: (readonly [TextKind, RegExp])[] = [];
   if (format.date !== undefined) dates.push(["date", expressionOf(format.date)]);
   if (format.timestamp !== undefined)
@@ -98,6 +123,9 @@ export function createTypeGuess(format: GuessFormat): {
       const kind = (lastKind = kindOf(text));
       if (found === undefined || found === kind) found = kind;
       else found = wider[[found, kind].sort().join(" ")] ?? "string";
+    },
+    get kind() {
+      return found;
     },
     get type() {
       if (found === undefined || found === "special") return stringType;

@@ -1,6 +1,7 @@
 import { escapeRegExp } from "../../base/escape-reg-exp.ts";
 import { spellingOf } from "../text/spellings.ts";
 import { parseCsv, type CsvRecord, type CsvSyntax, type CsvText } from "./csv-records.ts";
+import { learnPlainLines, type ValueRules } from "./plain-lines.ts";
 
 /** Properties of a CSV file that the caller knows. */
 export interface CsvHints extends Omit<CsvSyntax, "separator"> {
@@ -16,6 +17,8 @@ export interface CsvHints extends Omit<CsvSyntax, "separator"> {
   readonly width?: number | undefined;
   /** A lower bound for that number. undefined: there is none. */
   readonly widthMin?: number | undefined;
+  /** The rules by which rows count as plain. undefined: all rows are parsed. */
+  readonly rules?: ValueRules | undefined;
 }
 
 /** The form of a CSV file, found in its first records. */
@@ -61,12 +64,10 @@ const titlesMax = 10;
  */
 export function sniffCsv(source: CsvText, hints: CsvHints): CsvForm | CsvFault | undefined {
   const { below, skipLines, separator } = startOf(source, hints);
-  const tried = attemptsOn(below, separator, hints);
-  if (tried.every(({ records }) => records.length === 0)) return undefined;
-  const forms = tried.map((one) => (hints.hasHeader ? withHeader(one, hints) : withoutHeader(one, hints)));
+  const even = evenTable(below, separator, hints);
   const found = (table: Table, rival?: Table): CsvForm => {
-    const isShort = below.text.length <= headChars;
-    const records = isShort ? table.records : parseCsv(below, { ...hints, separator: table.separator });
+    const hasAll = table === even || below.text.length <= headChars;
+    const records = hasAll ? table.records : parseCsv(below, { ...hints, separator: table.separator });
     const skipped = source.text.slice(0, source.text.length - below.text.length);
     const syntax = { ...hints, separator: table.separator };
     const above = linesIn(skipped, syntax);
@@ -83,6 +84,10 @@ export function sniffCsv(source: CsvText, hints: CsvHints): CsvForm | CsvFault |
       rival: rival?.separator,
     };
   };
+  if (even !== undefined) return found(even);
+  const tried = attemptsOn(below, separator, hints);
+  if (tried.every(({ records }) => records.length === 0)) return undefined;
+  const forms = tried.map((one) => (hints.hasHeader ? withHeader(one, hints) : withoutHeader(one, hints)));
   const [open] = tried.flatMap(({ records: [first, second] }) =>
     second === undefined && first?.isMisquoted === true && first.lineEnds > 0 ? first : [],
   );
@@ -98,6 +103,44 @@ export function sniffCsv(source: CsvText, hints: CsvHints): CsvForm | CsvFault |
   if (fault !== undefined) return { ...fault.fault, line: fault.fault.line + skipLines };
   const [first] = tried;
   return first && found({ kind: "table", ...first, width: 1, share: 1, header: hints.hasHeader ? 0 : -1 });
+}
+
+/** Number of records that show that a separator gives no table. Most of them are below any titles. */
+const provingRecords = 3 * titlesMax;
+
+/**
+ * Returns the table of a text whose header has one kind of separator, and whose rows all fit that header. It parses few rows.
+ * undefined: the separators must be compared on all rows.
+ */
+function evenTable(source: CsvText, chosen: string | undefined, hints: CsvHints): Table | undefined {
+  const { text } = source;
+  const { rules, hasHeader, tolerance, quote, escape, comment } = hints;
+  if (rules === undefined || !hasHeader || tolerance !== undefined || quote !== '"' || escape !== quote)
+    return undefined;
+  const top = text.slice(0, text.indexOf("\n") + 1);
+  const [separator, second] = separators.filter((one) => (chosen === undefined ? top.includes(one) : one === chosen));
+  if (separator === undefined || second !== undefined || comment !== "" || top.length * provingRecords > headChars)
+    return undefined;
+  const records = parseCsv(source, { ...hints, separator }, learnPlainLines(text, separator, rules));
+  const [header, first] = records;
+  if (header === undefined || first === undefined || header.lineEnds > 0) return undefined;
+  const width = header.values.length;
+  const head = { text: text.slice(0, records[provingRecords]?.start), reachesEnd: false };
+  const spansLines = records.slice(0, provingRecords).some(({ lineEnds }) => lineEnds > 0);
+  // A separator can only compete if it splits all rows evenly, and then it gives a table in the first ones.
+  const mayCompete = (other: string): boolean => {
+    if (other === separator || (!spansLines && !head.text.includes(other))) return false;
+    const attempt = { separator: other, records: parseCsv(head, { ...hints, separator: other }), isChosen: false };
+    return attempt.records.length < provingRecords || withHeader(attempt, hints).kind === "table";
+  };
+  const isEven =
+    width > 1 &&
+    namesIn(header) === width &&
+    !header.values.includes(undefined, 1) &&
+    head.text.length <= headChars &&
+    records.every((record) => record.plain !== undefined || record.values.length === width) &&
+    (chosen !== undefined || !separators.some(mayCompete));
+  return isEven ? { kind: "table", separator, records, width, share: 1, header: 0 } : undefined;
 }
 
 /** Returns the text after `skipRows` and after a line such as `sep=;`, and the separator that the caller or this line names. */

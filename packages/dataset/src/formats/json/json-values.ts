@@ -7,22 +7,27 @@ export interface JsonStart {
   readonly form: JsonForm;
   /** The first values. Malformed ones are left out. Integers that no double holds are bigints. */
   readonly values: readonly unknown[];
+  /** True if a skimmer has left out values that add nothing to the others. */
+  readonly isSkimmed?: boolean;
 }
+
+/** Returns the values of those lines that add something to the lines before them. undefined: all lines must be parsed. */
+export type LineSkimmer = (text: string) => readonly unknown[] | undefined;
 
 /** Number of lines among which a whole object shows that each line is a value. */
 const linesTried = 20;
 
 /** Reads the beginning of a JSON file: one value a line, an array of values, or values over several lines. */
-export function readJsonStart(source: CsvText): JsonStart {
+export function readJsonStart(source: CsvText, skim?: LineSkimmer): JsonStart {
   const { text } = source;
-  const [all] = /^\s*\[/.test(text) ? (parse(text) ?? []) : [];
+  const [all] = /^\s*\[/.test(text) ? (parseJson(text) ?? []) : [];
   if (Array.isArray(all)) return { form: "array", values: all };
-  const lines = text.split("\n").filter((line) => line.trim() !== "");
-  const head = lines.slice(0, linesTried);
-  const readLines = (): JsonStart => ({
-    form: "newline_delimited",
-    values: parseAll(lines, text),
-  });
+  const head: string[] = [];
+  for (const [line] of text.matchAll(/[^\n]+/g)) if (line.trim() !== "" && head.push(line) === linesTried) break;
+  const readLines = (): JsonStart => {
+    const values = skim?.(text);
+    return values === undefined ? readJsonLines(text) : { form: "newline_delimited", values, isSkimmed: true };
+  };
   if (head.every(isJson)) return readLines();
   // The inner objects of a larger value are indented, or followed by commas.
   const indent = /^\s*/.exec(head[0] ?? "")?.[0] ?? "";
@@ -51,13 +56,13 @@ export function isObject(value: unknown): value is Readonly<Record<string, unkno
 }
 
 export function isJson(text: string): boolean {
-  return parse(text) !== undefined;
+  return parseJson(text) !== undefined;
 }
 
 /** Parses parts of a text, without the malformed ones. One search of the text tells whether any needs more than `JSON.parse`. */
 function parseAll(parts: readonly string[], text: string): readonly unknown[] {
   if (text.includes("NaN") || text.includes("Infinity") || longInteger.test(text))
-    return parts.flatMap((part) => parse(part) ?? []);
+    return parts.flatMap((part) => parseJson(part) ?? []);
   const values: unknown[] = [];
   for (const part of parts) {
     try {
@@ -73,7 +78,7 @@ function parseAll(parts: readonly string[], text: string): readonly unknown[] {
 const longInteger = new RegExp(String.raw`${String.raw`\d`.repeat(16)}(?<![\d."].{16})`);
 
 /** In an array, so that `null` is a value, and `undefined` none. */
-function parse(text: string): readonly [unknown] | undefined {
+export function parseJson(text: string): readonly [unknown] | undefined {
   const revive = longInteger.test(text) ? keepDigits : undefined;
   try {
     // Any fraction stands for NaN, because only types matter here.

@@ -13,6 +13,8 @@ export interface TableRow {
   /** Number of line ends in its values. Default: 0. */
   readonly lineEnds?: number;
   readonly values: Cells;
+  /** Set if the row is known to be as wide as the header, not empty, and no row of totals. Reading its values would parse it. */
+  readonly plain?: unknown;
 }
 
 /** The differences between the table of a file and the rows that the reader takes. */
@@ -65,7 +67,7 @@ export function warnOfLayout(
 export interface SampledTable {
   readonly place: string;
   readonly names: Cells;
-  readonly rows: readonly { readonly values: Cells }[];
+  readonly rows: readonly Pick<TableRow, "values" | "plain">[];
   /** True if the last row is that of the file. */
   readonly hasEnd: boolean;
   readonly layout?: TableLayout | undefined;
@@ -103,6 +105,8 @@ export function mayHaveOddRows(names: Cells, rows: readonly TableRow[], hasEnd: 
     usual.some(
       (text, at) =>
         /^\W{0,2}\d[^a-z]*$/.test(text ?? "") &&
+        // Spares numbers the large class of letters.
+        /^[^\d-]/.test(values[at] ?? "") &&
         /^[^\d-]*\p{L}|^%/u.test(values[at] ?? "") &&
         spellingOf(values[at] ?? "") !== "missing" &&
         !/^[A-Z]*\W*\d/.test(values[at] ?? ""),
@@ -113,12 +117,11 @@ export function mayHaveOddRows(names: Cells, rows: readonly TableRow[], hasEnd: 
   };
   if (usual.some((text, at) => at > 0 && isFilled(text) && !isFilled(names[at]))) return true;
   if (rows.slice(0, 3).some(({ values }) => hasWord(values))) return true;
-  const breaksOff = ({ line, values }: TableRow, at: number): boolean => {
+  const breaksOff = (row: TableRow, at: number): boolean => {
     const before = rows[at - 1];
     return (
-      values.length !== usual.length ||
-      !values.some(isFilled) ||
-      (before !== undefined && line > before.line + (before.lineEnds ?? 0) + 1)
+      (row.plain === undefined && (row.values.length !== usual.length || !row.values.some(isFilled))) ||
+      (before !== undefined && row.line > before.line + (before.lineEnds ?? 0) + 1)
     );
   };
   if (names.length > 1 && rows.some(breaksOff)) return true;
@@ -152,7 +155,9 @@ export function totalsRemedy(table: SampledTable | undefined): string {
 /** Warns if exactly one row starts with a label such as `Total`, and either is the last row with numbers or has the sum of a column. */
 export function warnOfTotals(table: SampledTable, decimal: string): void {
   const { place, rows, hasEnd } = table;
-  const [row, second] = rows.filter(({ values }) => totalLabel.test(values.find(isFilled)?.trim() ?? ""));
+  const [row, second] = rows.filter(
+    (one) => one.plain === undefined && totalLabel.test(one.values.find(isFilled)?.trim() ?? ""),
+  );
   if (row === undefined || second !== undefined) return;
   const isNumber = (text: string | undefined): text is string => spellingOf(text?.trim() ?? "") === "number";
   const numberOf = (text: string | undefined): number =>

@@ -29,14 +29,24 @@ function after(start: RegExp, source: string, flags: string): Form {
   return { test: (text) => start.test(text) && (whole ??= new RegExp(source, flags)).test(text) };
 }
 
-export const totalLabel: RegExp = /^(?:(?:grand |sub)?totals?|sum|summe|gesamt):?$/i;
+export const totalWords = "(?:(?:grand |sub)?totals?|sum|summe|gesamt):?";
+export const totalLabel: RegExp = new RegExp(`^${totalWords}$`, "i");
+
+/** A pattern for the start of every string that is spelled like a date. Few other strings start so. */
+export const dateStart: string = [
+  String.raw`\d{1,4}\w{0,2}[./-]\w{1,4}[./-]\d{1,4}(?![\d./-])`,
+  String.raw`(?:\d\d?\w{0,2}\.?[ /-]?)?(?:jan|feb|mar|mär|apr|may|mai|jun|jul|aug|sep|oct|okt|nov|dec|dez)\w{0,7}[., /-]*\d`,
+  String.raw`(?:mon|tue|wed|thu|fri|sat|sun)\w*,? `,
+].join("|");
+const mayBeDate = new RegExp(`^(?:${dateStart})`, "i");
 
 const forms: readonly (readonly [Spelling, Form])[] = [
   ["code", /^(?:0\d+|\+[\d ]{7,}|\d{16,})$/],
-  // Spares clean files the next expression.
+  // These two spare clean files the next expressions.
   ["number", /^-?\d+(?:\.\d+)?$/],
+  ["date", /^\d{4}-(?:0[1-9]|1[0-2])-(?:0[1-9]|[12]\d|3[01])(?:[T ]\d\d:\d\d[\d:.]*Z?)?$/],
   ["number", after(/^(?:[^a-z]|kr|zł)*\d/, String.raw`^(?:${amount}|\(${amount}\))$`, "u")],
-  ["date", after(/^(?:\d|[adfjmnostw][a-zä., /-]+\d)/i, `^(?:${weekday})?(?:${dates.join("|")})(?:${time})?$`, "i")],
+  ["date", after(mayBeDate, `^(?:${weekday})?(?:${dates.join("|")})(?:${time})?$`, "i")],
   ["missing", /^(?:#?n[/.]?a\.?|nan|null|none|nil|missing|unknown|\\N|[-–—?.]+|#[a-z/0]+[!?])$/i],
   ["total", totalLabel],
 ];
@@ -47,4 +57,9 @@ const charsMax = 60;
 /** Classifies a string without spaces at its ends. */
 export function spellingOf(text: string): Spelling {
   return text.length > charsMax ? "text" : (forms.find(([, form]) => form.test(text))?.[0] ?? "text");
+}
+
+/** Like {@link spellingOf}, but quicker for other strings. */
+export function isSpelledAsDate(text: string): boolean {
+  return mayBeDate.test(text) && spellingOf(text) === "date";
 }

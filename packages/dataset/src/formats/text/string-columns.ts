@@ -66,7 +66,7 @@ const warningsMax = 10;
  */
 export function findStringWarnings(columns: readonly StringColumn[], reading: Reading): readonly StringWarning[] {
   const { place, scan, source, tables = [] } = reading;
-  const units = tables[0] && scan.options["header"] !== false ? unitsOf(tables[0]) : undefined;
+  let units: ReturnType<typeof unitsOf> | undefined;
   const totals: StringWarning[] = [];
   const others = columns.flatMap(
     ({ name, column = name, cause, misleadsCasts, texts, hasNumbers = source !== "json" }) => {
@@ -96,6 +96,7 @@ export function findStringWarnings(columns: readonly StringColumn[], reading: Re
           what: `${JSON.stringify(total)} ${what}; if its row has totals, ${totalsRemedy(tables[0])}filter it out, and then cast the column`,
         });
       if (total !== undefined || isIdentifier({ name, spelled, others })) return [];
+      units ??= tables[0] && scan.options["header"] !== false ? unitsOf(tables[0]) : undefined;
       if (units?.has(name) === true)
         return warning(`${unitsCause}; ${layoutHint(tables[0]?.layout, "start") ?? unitsRemedy}`, {
           isAmbiguous,
@@ -135,12 +136,17 @@ export function raiseStringWarnings(all: readonly StringWarning[], raise: Warnin
     warn(`${more[0].place}, more columns of numbers or dates are read as strings: ${names}`, more);
 }
 
+/** Returns the values that decide what most of a column is. */
+export function votersOf<Value>(values: readonly Value[]): readonly Value[] {
+  const length = Math.min(values.length, votesMax);
+  return Array.from({ length }, (_, index) => values[Math.floor((index * values.length) / length)] as Value);
+}
+
 /** Words for NULL and labels of totals do not count. undefined: most values are neither numbers nor dates. */
 export function majorityOf(texts: readonly string[]): "number" | "date" | undefined {
-  const length = Math.min(texts.length, votesMax);
-  const votes = Array.from({ length }, (_, index) =>
-    spellingOf(texts[Math.floor((index * texts.length) / length)]?.trim() ?? ""),
-  ).filter((vote) => vote !== "missing" && vote !== "total");
+  const votes = votersOf(texts)
+    .map((text) => spellingOf(text.trim()))
+    .filter((vote) => vote !== "missing" && vote !== "total");
   return (["number", "date"] as const).find((kind) => 2 * votes.filter((vote) => vote === kind).length > votes.length);
 }
 

@@ -36,7 +36,7 @@ export function chooseEncoding(found: FoundEncoding | undefined, named: string |
 /** UTF-16 without a mark: in Western text, nearly every second byte is zero. */
 function wideEncoding(head: Uint8Array): string | undefined {
   const size = Math.min(head.length - (head.length % 2), 1024);
-  if (size < 4) return undefined;
+  if (size < 4 || !head.subarray(0, size).includes(0)) return undefined;
   const zeros = [0, 0];
   for (let index = 0; index < size; index += 1) if (head[index] === 0) zeros[index % 2] = (zeros[index % 2] ?? 0) + 1;
   const [even = 0, odd = 0] = zeros;

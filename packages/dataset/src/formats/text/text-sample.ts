@@ -1,3 +1,4 @@
+import { isAscii } from "node:buffer";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { chunkBytes, openReader } from "../../files/read-file.ts";
 import type { RemoteCopy } from "../../files/remote-copies.ts";
@@ -52,7 +53,14 @@ export async function readSample(
   if (used === "utf-32le") {
     throw new DatasetError("unreadable", `${path}\nthe encoding UTF-32 is not supported\nsave the file as UTF-8`);
   }
-  return { text: createDecoder(used).decode(bytes, reachesEnd), reachesEnd, encoding: used, isMarked };
+  return { text: decode(bytes, used, reachesEnd), reachesEnd, encoding: used, isMarked };
+}
+
+/** A decoder converts to UTF-16 and back, which ASCII does not need. */
+function decode(bytes: Buffer, encoding: string, isLast: boolean): string {
+  return encoding === "utf-8" && isAscii(bytes)
+    ? bytes.toString("latin1")
+    : createDecoder(encoding).decode(bytes, isLast);
 }
 
 const tailBytes = 8 * 1024;
@@ -64,7 +72,7 @@ export async function tailOf({ path, bytes, remote }: SampledFile, encoding: str
   try {
     const last = await reader.read(Math.max(0, bytes - tailBytes), tailBytes);
     const start = last.indexOf("\n") + 1;
-    return start === 0 ? undefined : createDecoder(encoding).decode(last.subarray(start), true);
+    return start === 0 ? undefined : decode(last.subarray(start), encoding, true);
   } finally {
     await reader.close();
   }

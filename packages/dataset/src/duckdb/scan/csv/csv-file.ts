@@ -1,4 +1,5 @@
 import { warnOnce } from "@tutti/stdx";
+import { escapeRegExp } from "../../../base/escape-reg-exp.ts";
 import { hideSecrets } from "../../../base/hide-secrets.ts";
 import { partitionValueOf } from "../partition-columns.ts";
 import { plainName } from "../../../files/location.ts";
@@ -9,6 +10,7 @@ import type { CsvForm, CsvHints } from "../../../formats/csv/sniff-csv.ts";
 import { layoutHint, type TableLayout } from "../../../formats/text/odd-rows.ts";
 import type { RecordRepair } from "../../../formats/text/repair-records.ts";
 import { readSample } from "../../../formats/text/text-sample.ts";
+import { textFormatOf } from "../../../plan/codecs/text-format.ts";
 import { nullValuesOf, type ScanNode } from "../../../plan/plan-node.ts";
 import { lineBytesOf } from "../line-bytes.ts";
 import { adviceRows } from "../needs-advice.ts";
@@ -25,6 +27,8 @@ const otherSampleBytes = 64 * 1024;
 
 export interface CsvFile extends ScanFile {
   readonly form: CsvForm;
+  /** The rows of the form that are not plain. They alone decide the types. */
+  readonly parsed: readonly CsvRecord[];
   readonly quote: string;
   readonly escape: string;
   /** The strings of `nullValue` that mean NULL only without quotes. */
@@ -33,7 +37,7 @@ export interface CsvFile extends ScanFile {
   readonly isRepaired: boolean;
   /** True if the sample is the whole file. */
   readonly reachesEnd: boolean;
-  /** False if no value of the sample has a comma. */
+  /** False if no value of the sample is a number with a comma. */
   readonly mayHaveCommas: boolean;
   /** The columns in which a value of the sample starts or ends with other white space than spaces. */
   readonly padded: ReadonlySet<string | undefined>;
@@ -60,7 +64,8 @@ export async function lookAtCsv(file: ScanFile, options: LookOptions): Promise<C
       isTolerant: isTolerant(scan),
       encoding: scan.options["encoding"] as string | undefined,
     });
-    const hints = { ...hintsOf(scan, sample.text), ...declaredWidth(scan, file) };
+    const rules = { format: textFormatOf(scan.options), nullValues: nullValuesOf(scan) };
+    const hints = { ...hintsOf(scan, sample.text), ...declaredWidth(scan, file), rules };
     const { form, cut } = await formOfSample(sample, hints, scan.options);
     const rowCount = form === undefined ? 0 : "what" in form ? 1 : form.rows.length;
     // The first row is longer than the sample.
@@ -103,6 +108,8 @@ export async function lookAtCsv(file: ScanFile, options: LookOptions): Promise<C
     const isKept = (row: CsvRecord): boolean =>
       isIntact(row, form) || (scan.options["mode"] === "permissive" && !row.isMisquoted);
     const rows = isRepaired ? form.rows.filter(isKept) : form.rows;
+    // Only inference and advice need more than the first row.
+    const kept = scan.schema === undefined ? rows : rows.slice(0, isFirst ? adviceRows : 1);
     const bareNulls = nullValuesOf(scan).filter((nullValue) =>
       quotesNullValue(sample.text, { ...hints, separator: form.separator, nullValue }),
     );
@@ -110,13 +117,15 @@ export async function lookAtCsv(file: ScanFile, options: LookOptions): Promise<C
       ...file,
       ...(needsCopy && (await copies.copyOf(file, rewriting))),
       isRepaired,
-      // Only inference and advice need more than the first row.
-      form: { ...form, rows: scan.schema === undefined ? rows : rows.slice(0, isFirst ? adviceRows : 1) },
+      form: { ...form, rows: kept },
+      parsed: kept.filter(({ plain }) => plain === undefined),
       layout,
       bareNulls,
       padded: paddedColumns(sample.text, form),
       reachesEnd: sample.reachesEnd,
-      mayHaveCommas: sample.text.includes(form.separator === "," ? hints.quote : ","),
+      mayHaveCommas: new RegExp(
+        form.separator === "," ? String.raw`${escapeRegExp(hints.quote)}\s*-?[\d.]+,\d` : String.raw`\d,\d`,
+      ).test(sample.text),
       quote: hints.quote,
       escape: hints.escape,
       lineBytesMax: await lineBytesOf(file, options),
@@ -132,9 +141,9 @@ function isLineOfSpaces({ values, start, end }: CsvRecord): boolean {
 function paddedColumns(text: string, { names, rows, separator }: CsvForm): CsvFile["padded"] {
   const padded = new Set<string | undefined>();
   const mayHave = (separator === "\t" && !text.includes('"') ? /[^\S \t\r\n]/ : /[^\S \r\n]/).test(text);
-  for (const { values, lineEnds } of rows) {
-    if (!mayHave && lineEnds === 0) continue;
-    for (const [index, value = ""] of values.entries())
+  for (const row of rows) {
+    if (row.plain !== undefined || (!mayHave && row.lineEnds === 0)) continue;
+    for (const [index, value = ""] of row.values.entries())
       if (value.trim().length < value.length && /[^\S ]/.test(value)) padded.add(names[index]);
   }
   return padded;

@@ -5,10 +5,12 @@ import { textFormatOf } from "../../../plan/codecs/text-format.ts";
 import { isNumeric, stringType, type DataType } from "../../../plan/data-type.ts";
 import { sqlText } from "../../../plan/functions/sql-type.ts";
 import { nullValuesOf, typedColumn, type ScanNode } from "../../../plan/plan-node.ts";
+import type { CsvRecord } from "../../../formats/csv/csv-records.ts";
 import { typeOfTexts } from "../../../formats/csv/guess-type.ts";
+import { isValue } from "../../../formats/csv/plain-lines.ts";
 import { lineOfRow, type RowSyntax } from "../../../formats/text/line-of-row.ts";
 import { warnOfLayout } from "../../../formats/text/odd-rows.ts";
-import { findStringWarnings } from "../../../formats/text/string-columns.ts";
+import { findStringWarnings, majorityOf, votersOf } from "../../../formats/text/string-columns.ts";
 import { groupedByPoints, hasDecimalCommas } from "../../../formats/text/text-hints.ts";
 import { csvChecks } from "./csv-checks.ts";
 import { lookAtCsv, type CsvFile } from "./csv-file.ts";
@@ -74,7 +76,12 @@ export async function findCsv(
   const strings = findStringWarnings(
     names
       .filter((_, index) => isInferred && types[index]?.kind === "string")
-      .map((name) => ({ name, texts: sampleOf(scan, looked, name), cause: ambiguous.get(name), misleadsCasts: true })),
+      .map((name) => ({
+        name,
+        texts: suspectsOf(scan, looked, name),
+        cause: ambiguous.get(name),
+        misleadsCasts: true,
+      })),
     { place, source: "csv", format, scan, tables: isInferred ? tables : undefined },
   );
   // The warning about a row of units has the same advice.
@@ -149,9 +156,9 @@ function warnOfSeparators({ path, form: { separator, rival, rows } }: CsvFile, {
   warnOnce("TUTTI_UNCLEAR_TABLE", hideSecrets(`${plainName(path)}: ${what}; ${remedy}`));
 }
 
-function hasOnlyBareValues({ reachesEnd, form }: CsvFile, name: string): boolean {
+function hasOnlyBareValues({ reachesEnd, form, parsed }: CsvFile, name: string): boolean {
   const index = form.names.indexOf(name);
-  return reachesEnd && form.rows.every(({ values }) => values[index] === values[index]?.trim());
+  return reachesEnd && parsed.every(({ values }) => values[index] === values[index]?.trim());
 }
 
 /** Returns the names of the first file, and the partition columns that other files store. */
@@ -185,10 +192,9 @@ function ambiguousColumns(scan: ScanNode, files: readonly CsvFile[]): ReadonlyMa
   const isDecided = ["decimal", "thousands"].some((name) => options[name] !== undefined);
   if (schema !== undefined || options["inferSchema"] === false || isDecided) return ambiguous;
   for (const { path, form, mayHaveCommas } of files) {
-    const isValue = (text: string): boolean => text !== "" && !nullValues.includes(text);
     if (!mayHaveCommas) continue;
     const columns = form.names.map((_, index) =>
-      form.rows.map(({ values }) => values[index]?.trim() ?? "").filter(isValue),
+      form.rows.map(({ values }) => values[index]?.trim() ?? "").filter((text) => isValue(text, nullValues)),
     );
     if (!columns.some(hasDecimalCommas)) continue;
     for (const [index, name] of form.names.entries()) {
@@ -243,18 +249,47 @@ function nullIf(sql: string, scan: ScanNode, kept: readonly string[]): string {
 function typesOf(scan: ScanNode, files: readonly CsvFile[], names: readonly string[]): readonly DataType[] {
   if (scan.schema !== undefined || scan.options["inferSchema"] === false) return names.map(() => stringType);
   const format = { ...textFormatOf(scan.options), isTolerant: isTolerant(scan) };
-  return names.map((name) => typeOfTexts(sampleOf(scan, files, name), format));
+  return names.map((name) =>
+    typeOfTexts(
+      sampleOf(scan, files, name, ({ parsed }) => parsed),
+      format,
+    ),
+  );
 }
 
-/** Returns the values that decide the type of a column. */
-function sampleOf(scan: ScanNode, files: readonly CsvFile[], name: string): readonly string[] {
-  const texts = [] as string[];
+/** Returns the values of a string column if most of them are numbers or dates. Empty: they are not. */
+function suspectsOf(scan: ScanNode, files: readonly CsvFile[], name: string): readonly string[] {
   const nullValues = nullValuesOf(scan);
+  const rows: CsvRecord[] = [];
+  const indexes: number[] = [];
   for (const { form } of files) {
     const index = form.names.indexOf(name);
-    for (let row = 0; row < form.rows.length; row += 1) {
-      const text = form.rows[row]?.values[index];
-      if (text !== undefined && text.trim() !== "" && !nullValues.includes(text)) texts.push(text);
+    for (const row of index < 0 ? [] : form.rows) {
+      if (!(row.plain?.hasValue(row.start, index) ?? isValue(row.values[index], nullValues))) continue;
+      rows.push(row);
+      indexes.push(index);
+    }
+  }
+  const columns = votersOf(indexes);
+  const votes = votersOf(rows).map(({ values }, at) => values[columns[at] ?? 0] ?? "");
+  return majorityOf(votes) === undefined ? [] : sampleOf(scan, files, name);
+}
+
+/** Returns the values of a column in the sampled rows, or in some of them. */
+function sampleOf(
+  scan: ScanNode,
+  files: readonly CsvFile[],
+  name: string,
+  rowsOf: (file: CsvFile) => readonly CsvRecord[] = ({ form }) => form.rows,
+): readonly string[] {
+  const texts: string[] = [];
+  const nullValues = nullValuesOf(scan);
+  for (const file of files) {
+    const index = file.form.names.indexOf(name);
+    const rows = rowsOf(file);
+    for (let row = 0; row < rows.length; row += 1) {
+      const text = rows[row]?.values[index];
+      if (isValue(text, nullValues)) texts.push(text);
     }
   }
   return texts;

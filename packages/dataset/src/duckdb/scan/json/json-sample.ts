@@ -4,7 +4,7 @@ import type { RemoteCopy } from "../../../files/remote-copies.ts";
 import { contentOf } from "../../../formats/compression/decompressed.ts";
 import { firstBytes } from "../../../formats/compression/file-head.ts";
 import { extractRows } from "../../../formats/json/extract-rows.ts";
-import { readJsonLines, readJsonStart, type JsonStart } from "../../../formats/json/json-values.ts";
+import { readJsonLines, readJsonStart, type JsonStart, type LineSkimmer } from "../../../formats/json/json-values.ts";
 import { readSample, type TextSample } from "../../../formats/text/text-sample.ts";
 import { inUtf8 } from "../../../formats/text/utf8-file.ts";
 import type { ScanNode } from "../../../plan/plan-node.ts";
@@ -26,18 +26,22 @@ interface JsonSampleOptions {
   readonly scan: ScanNode;
   readonly signal: AbortSignal | undefined;
   readonly isFirst: boolean;
+  readonly skim: LineSkimmer | undefined;
 }
 
 export function rowsAtOf({ options }: ScanNode): string | undefined {
   return options["rowsAt"] as string | undefined;
 }
 
-export async function sampleJson(file: ScanFile, { scan, signal, isFirst }: JsonSampleOptions): Promise<JsonSample> {
+export async function sampleJson(
+  file: ScanFile,
+  { scan, signal, isFirst, skim }: JsonSampleOptions,
+): Promise<JsonSample> {
   const options = { signal, encoding: scan.options["encoding"] as string | undefined, isTolerant: isTolerant(scan) };
   const rowsAt = rowsAtOf(scan);
   const read = async (bytesMax: number): Promise<JsonSample> => {
     const start = await readSample(file, { ...options, bytesMax });
-    if (rowsAt === undefined) return { ...start, ...readJsonStart(start) };
+    if (rowsAt === undefined) return { ...start, ...readJsonStart(start, skim) };
     const { bytes, reachesEnd } = await firstBytes(
       rowLinesOf(file, { rowsAt, encoding: start.encoding, signal }),
       bytesMax,

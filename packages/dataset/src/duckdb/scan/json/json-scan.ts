@@ -9,9 +9,11 @@ import { typedColumn, type ScanNode } from "../../../plan/plan-node.ts";
 import { guessJsonSchema, guessSparkSchema } from "../../../formats/json/guess-json-type.ts";
 import { invalidKeys, unusableKeys } from "../../../formats/json/json-keys.ts";
 import { hasRoundedNumber } from "../../../formats/json/quote-numbers.ts";
-import { isJson, isObject } from "../../../formats/json/json-values.ts";
+import { isJson, isObject, readJsonLines, type LineSkimmer } from "../../../formats/json/json-values.ts";
+import { createLineSkimmer } from "../../../formats/json/plain-lines.ts";
 import { findRowsAt, rowsAtAdvice } from "../../../formats/json/rows-path.ts";
 import { lineOfRow, type RowPosition, type RowSyntax } from "../../../formats/text/line-of-row.ts";
+import { isSpelledAsDate } from "../../../formats/text/spellings.ts";
 import { findStringWarnings, type StringColumn, type StringWarning } from "../../../formats/text/string-columns.ts";
 import { readTextLines } from "../../../formats/text/text.ts";
 import { rowLinesOf, rowsAtOf, sampleBytesMax, sampleJson, type JsonSample } from "./json-sample.ts";
@@ -42,7 +44,10 @@ import { warnOfUnread } from "../unread-columns.ts";
 interface JsonFile extends JsonSource {
   /** True if the sample is the whole file. */
   readonly reachesEnd: boolean;
+  /** The rows of the sample that decide the types. */
   readonly rows: readonly object[];
+  /** Also returns the rows that a skimmer has left out. */
+  readonly allRows: () => readonly object[];
   /** True if the values are no objects. */
   readonly isPlain: boolean;
   /** Patterns of decimals that the engine would round twice. Empty: the source cannot have such decimals. */
@@ -62,8 +67,11 @@ export async function findJson(
   { engine, copies, signal, partitions = partitionColumns(files, scan) }: ScanTools,
 ): Promise<FoundFormat> {
   const looked: JsonFile[] = [];
-  for (const file of files) looked.push(await lookAt(file, { scan, copies, signal, isFirst: looked.length === 0 }));
   const format = textFormatOf(scan.options);
+  // Declared types and the tolerant modes have checks that look at every row.
+  const skim = (scan.schema ?? scan.types) === undefined && !isTolerant(scan) ? createLineSkimmer(format) : undefined;
+  for (const file of files)
+    looked.push(await lookAt(file, { scan, copies, signal, skim, isFirst: looked.length === 0 }));
   const sampled = looked.filter(({ reachesEnd }) => !reachesEnd);
   const { fields: guessed, strings } =
     scan.schema === undefined ? guessSchema(scan, looked) : { fields: [], strings: [] };
@@ -109,7 +117,7 @@ export async function findJson(
         sql: isNested(type) ? sqlName(name) : `${sqlName(name)}::VARCHAR`,
         format,
         hasNoNull: false,
-        sample: () => scalarsOf(looked[0]?.rows ?? [], name),
+        sample: () => scalarsOf(looked[0]?.allRows() ?? [], name),
       })),
       partitions,
     ),
@@ -150,6 +158,14 @@ function guessSchema(
     isTolerant: isTolerant(scan),
     onStrings,
   });
+  // Warnings count the values of all rows. Strings of digits cause none, because their quotes are deliberate.
+  const mayWarn = ({ texts, hasNumbers }: StringColumn): boolean =>
+    hasNumbers !== undefined || texts.some((text) => isSpelledAsDate(text.trim()));
+  if (columns.some(mayWarn) && files.some((file) => file.allRows() !== file.rows))
+    return guessSchema(
+      scan,
+      files.map((file) => ({ ...file, rows: file.allRows() })),
+    );
   return {
     fields,
     strings: findStringWarnings(columns, { place: placeOf(scan, files), source: "json", format, scan }),
@@ -192,7 +208,7 @@ function checkKeys(files: readonly JsonFile[], schema: Schema): void {
   const what = invalidKeys(schema);
   if (what === undefined) return;
   const format = textFormatOf({});
-  const file = files.find(({ rows }) => invalidKeys(guessJsonSchema(rows, format)) === what);
+  const file = files.find(({ allRows }) => invalidKeys(guessJsonSchema(allRows(), format)) === what);
   throw readError("unreadable", {
     place: (file === undefined ? files : [file]).map(({ path }) => plainName(path)).join(", "),
     what,
@@ -229,10 +245,11 @@ interface LookOptions {
   readonly copies: TextCopies;
   readonly signal: AbortSignal | undefined;
   readonly isFirst: boolean;
+  readonly skim: LineSkimmer | undefined;
 }
 
-async function lookAt(file: ScanFile, { scan, copies, signal, isFirst }: LookOptions): Promise<JsonFile> {
-  const sample = await sampleJson(file, { scan, signal, isFirst });
+async function lookAt(file: ScanFile, { scan, copies, signal, isFirst, skim }: LookOptions): Promise<JsonFile> {
+  const sample = await sampleJson(file, { scan, signal, isFirst, skim });
   const { values, encoding } = sample;
   const rowsAt = rowsAtOf(scan);
   let { form } = sample;
@@ -262,12 +279,14 @@ async function lookAt(file: ScanFile, { scan, copies, signal, isFirst }: LookOpt
   const quotesNumbers = hasLongNumbers ? { type, form } : undefined;
   const envelopeAdvice = rowsAt === undefined ? envelopeAdviceOf(sample) : undefined;
   const lines = rowsAt === undefined ? undefined : rowLinesOf(file, { rowsAt, encoding, signal });
+  const kept = scan.schema === undefined ? rows : rows.slice(0, isFirst ? adviceRows : 0);
   return {
     ...file,
     ...(needsCopy && (await copies.copyOf(file, { encoding, quotesNumbers, repair, rowsAt }))),
     roundingSigns: hasLongNumbers || sample.reachesEnd ? [] : signs,
     form,
-    rows: scan.schema === undefined ? rows : rows.slice(0, isFirst ? adviceRows : 0),
+    rows: kept,
+    allRows: rowsAtFirstUse(kept, sample.isSkimmed === true && !isPlain ? sample.text : undefined),
     reachesEnd: sample.reachesEnd,
     isPlain,
     pointKeys: scan.schema === undefined ? keysWithPoint(sample.text) : new Set(),
@@ -275,6 +294,12 @@ async function lookAt(file: ScanFile, { scan, copies, signal, isFirst }: LookOpt
     isOversized: values.length === 0 && !sample.reachesEnd,
     envelopeAdvice,
   };
+}
+
+/** Returns a function for all rows of a sample. It keeps nothing else of the sample. `skimmed`: its text; undefined: `rows` are all. */
+function rowsAtFirstUse(rows: readonly object[], skimmed: string | undefined): JsonFile["allRows"] {
+  let all: readonly object[] | undefined;
+  return () => (all ??= skimmed === undefined ? rows : readJsonLines(skimmed).values.filter(isObject));
 }
 
 /** Advises `rowsAt` for a value that exceeds the sample, and for `[{page}, [rows]]`. A smaller object is a valid row. */
