@@ -78,8 +78,8 @@ export type FileKind = "file" | "directory" | "other";
 export interface FileReader {
   /** Reads the bytes [start, end) with a single request. Only stores on other machines have it. */
   readonly stream?: (start: number, end: number) => AsyncIterable<Buffer>;
-  /** Reads `length` bytes from `position` on. Returns fewer only at the end of the file. */
-  read(position: number, length: number): Promise<Buffer>;
+  /** Reads `length` bytes from `position` on. Returns fewer only at the end of the file. It may put them into `spare`, of that length. */
+  read(position: number, length: number, spare?: Buffer): Promise<Buffer>;
   close(): Promise<void>;
 }
 

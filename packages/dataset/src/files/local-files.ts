@@ -20,13 +20,14 @@ import { DatasetError } from "../base/dataset-error.ts";
 import { cleanUp } from "./publish/clean-up.ts";
 import { creationFailure } from "./creation-errors.ts";
 import { isTemporary } from "./fragment-directory.ts";
+import { statAtOnce } from "./read-at-once.ts";
 import type { FileAccess, FileKind, FileReader, FileWriter } from "./file-access.ts";
 
 /** The files of this machine, including mounted ones. */
 export const localFiles: FileAccess = {
   async look(name) {
     try {
-      const stats = await stat(name);
+      const stats = statAtOnce(name) ?? (await stat(name));
       return { kind: kindOf(stats), bytes: stats.size, modifiedMs: stats.mtimeMs };
     } catch (thrown) {
       if (isMissing(thrown)) return undefined;
@@ -39,6 +40,13 @@ export const localFiles: FileAccess = {
   },
   realName: (name) => reading(name, realpath(name)),
   async *match(directory, pattern) {
+    // The `glob` of Node.js loads a library. On other systems, it ignores the case.
+    const [, start, end] = (process.platform === "linux" && /^(\w[\w.=-]*|)\*([\w.-]*)$/.exec(pattern)) || [];
+    if (start !== undefined && end !== undefined) {
+      const fits = (name: string): boolean =>
+        !name.startsWith(".") && name.startsWith(start) && name.slice(start.length).endsWith(end);
+      return yield* (await readdir(directory).catch(() => [])).filter(fits);
+    }
     yield* glob(pattern, { cwd: directory });
     await warnOfDenied(directory, pattern);
   },
@@ -130,8 +138,7 @@ async function warnOfDenied(cwd: string, pattern: string): Promise<void> {
 
 function reader(name: string, file: FileHandle): FileReader {
   return {
-    async read(position, length) {
-      const buffer = Buffer.allocUnsafeSlow(length);
+    async read(position, length, buffer = Buffer.allocUnsafeSlow(length)) {
       let filled = 0;
       while (filled < length) {
         const { bytesRead } = await reading(name, file.read(buffer, filled, length - filled, position + filled));

@@ -81,8 +81,9 @@ export function locate(name: string, signal?: AbortSignal): Location {
   checkPath(name);
   const elsewhere = locators.getStore()?.(name, signal);
   if (elsewhere !== undefined) return elsewhere;
-  const [, scheme, rest = ""] = /^([a-z][a-z0-9+.-]+):\/\/(.*)$/is.exec(withAuthority(name)) ?? [];
-  if (scheme === undefined) return { ...local, path: name, nameOf: (other) => other };
+  const url = name.includes(":") ? /^([a-z][a-z0-9+.-]+):\/\/(.*)$/is.exec(withAuthority(name)) : null;
+  if (url === null) return { files: local.files, outputs: local.outputs, path: name, nameOf: (other) => other };
+  const [, scheme = "", rest = ""] = url;
   if (scheme.toLowerCase() === "file" && rest.startsWith("/")) {
     if (process.platform === "win32" && /^\/[a-z]:/i.test(rest)) {
       warnOfEscapes(rest.slice(1));

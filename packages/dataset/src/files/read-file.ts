@@ -1,7 +1,9 @@
 import { createBackoff, type RetryPolicy } from "@tutti/stdx";
 import type { FileReader, FileVersion, FileWriter } from "./file-access.ts";
 import { bodyOf } from "./http/http-client.ts";
+import { localFiles } from "./local-files.ts";
 import { locate } from "./location.ts";
+import { readAtOnce } from "./read-at-once.ts";
 import { readChunks } from "./read-chunks.ts";
 
 export { chunkBytes } from "./read-chunks.ts";
@@ -14,6 +16,19 @@ export type OpenFile = (name: string) => Promise<FileReader>;
 export async function openReader(name: string, version?: FileVersion, signal?: AbortSignal): Promise<FileReader> {
   const { files, path } = locate(name, signal);
   return await files.openRead(path, version);
+}
+
+/** Reads one range of a file. It has fewer bytes only at the end of the file. */
+export async function readRange(name: string, position: number, length: number): Promise<Buffer> {
+  const { files, path } = locate(name);
+  const bytes = files === localFiles ? readAtOnce(path, position, length) : undefined;
+  if (bytes !== undefined) return bytes;
+  const file = await files.openRead(path);
+  try {
+    return await file.read(position, length);
+  } finally {
+    await file.close();
+  }
 }
 
 /** Returns `openReader` with retries that end when the signal aborts. */

@@ -1,5 +1,5 @@
 // Reading the schemas of many files through the engine costs half as much as a query on them. Equal bytes mean equal schemas.
-import { localFiles } from "../files/local-files.ts";
+import { readRange } from "../files/read-file.ts";
 
 /** Most footers fit into one read of this size. */
 const tailBytes = 8192;
@@ -12,6 +12,9 @@ export interface SchemaKey {
   readonly mayBeOfSpark: boolean;
 }
 
+/** The schema of the last footer. Most files of a scan have the same one, and its bytes imply its end. */
+let lastSchema = "";
+
 /** undefined: the footer is damaged, encrypted or unusual, so the engine must judge it. */
 export async function schemaKeyOf(name: string, bytes: number): Promise<SchemaKey | undefined> {
   try {
@@ -19,24 +22,20 @@ export async function schemaKeyOf(name: string, bytes: number): Promise<SchemaKe
     // A footer starts with the fields 1, its version, and 2, the list of the schema's nodes.
     const start = footer?.[0] === 0x15 ? endOf(footer, 1, 5) : -1;
     if (footer?.[start] !== 0x19) return undefined;
-    const schema = footer.toString("latin1", start, endOf(footer, start + 1, 9));
-    return { schema, mayBeOfSpark: footer.includes("org.apache.spark.") };
+    if (lastSchema === "" || footer.toString("latin1", start, start + lastSchema.length) !== lastSchema)
+      lastSchema = footer.toString("latin1", start, endOf(footer, start + 1, 9));
+    return { schema: lastSchema, mayBeOfSpark: footer.includes("org.apache.spark.") };
   } catch {
     return undefined;
   }
 }
 
 async function footerOf(name: string, bytes: number): Promise<Buffer | undefined> {
-  const file = await localFiles.openRead(name);
-  try {
-    const last = (count: number): Promise<Buffer> => file.read(Math.max(0, bytes - count), Math.min(bytes, count));
-    const tail = await last(tailBytes);
-    const length = tail.readUInt32LE(tail.length - 8) + 8;
-    if (tail.toString("latin1", tail.length - 4) !== "PAR1" || length > bytes) return undefined;
-    return (length <= tail.length ? tail : await last(length)).subarray(-length, -8);
-  } finally {
-    await file.close();
-  }
+  const last = (count: number): Promise<Buffer> => readRange(name, Math.max(0, bytes - count), Math.min(bytes, count));
+  const tail = await last(tailBytes);
+  const length = tail.readUInt32LE(tail.length - 8) + 8;
+  if (tail.toString("latin1", tail.length - 4) !== "PAR1" || length > bytes) return undefined;
+  return (length <= tail.length ? tail : await last(length)).subarray(-length, -8);
 }
 
 /** Returns the end of a value in Thrift's compact protocol. Throws beyond the end of the buffer, and for types that no schema has. */

@@ -1,7 +1,7 @@
 import { fdatasync, read, readSync, writev, writevSync } from "node:fs";
 import type { FileHandle } from "node:fs/promises";
+import { BlockingBudget } from "@tutti/stdx/files";
 import type { LogFile } from "../ports/log-files.ts";
-import { BlockingBudget } from "./blocking-budget.ts";
 import { buffers } from "./buffer-pool.ts";
 import type { DiskSpace } from "./disk-space.ts";
 import { idleClock } from "./idle-clock.ts";

@@ -20,6 +20,26 @@ export function contentOf(path: string, open?: OpenFile): AsyncGenerator<Buffer>
   return isCompressed(path) ? decompressed(path, open) : chunksOfWhole(path, open);
 }
 
+/** The strings of such chunks are small enough for V8's young generation. */
+const searchedChunkBytes = 64 * 1024;
+const searchBufferBytes = 1024 * 1024;
+
+/** Like {@link contentOf} for a file on this machine, but a chunk is only valid until the next one. That spares page faults and garbage. */
+export async function* transientContentOf(path: string): AsyncGenerator<Buffer> {
+  if (isCompressed(path)) return yield* decompressed(path);
+  const file = await openReader(path);
+  try {
+    const spare = Buffer.allocUnsafeSlow(searchBufferBytes);
+    for (let position = 0; ; position += spare.length) {
+      const bytes = await file.read(position, spare.length, spare);
+      for (let at = 0; at < bytes.length; at += searchedChunkBytes) yield bytes.subarray(at, at + searchedChunkBytes);
+      if (bytes.length < spare.length) return;
+    }
+  } finally {
+    await file.close();
+  }
+}
+
 /** Decompresses a file. Throws `unreadable` if it is damaged or truncated. */
 async function* decompressed(path: string, open: OpenFile = openReader): AsyncGenerator<Buffer> {
   if (compressionOf(path) === "gz") {

@@ -1,4 +1,4 @@
-import { openReader, type OpenFile } from "../../files/read-file.ts";
+import { readRange, type OpenFile } from "../../files/read-file.ts";
 import { compressionOf, contentOf, firstFrameOf } from "./decompressed.ts";
 
 /** The first bytes of a file, decompressed. */
@@ -20,13 +20,8 @@ export async function readHead(path: string, bytesMax: number, open?: OpenFile):
 /** Reads a plain file of a known size into a buffer of that size. undefined: it is compressed, or has grown. */
 export async function readSmall(path: string, size: number): Promise<FileHead | undefined> {
   if (compressionOf(path) !== undefined) return undefined;
-  const file = await openReader(path);
-  try {
-    const bytes = await file.read(0, size + 1);
-    return bytes.length > size ? undefined : { bytes, reachesEnd: true };
-  } finally {
-    await file.close();
-  }
+  const bytes = await readRange(path, 0, size + 1);
+  return bytes.length > size ? undefined : { bytes, reachesEnd: true };
 }
 
 export async function firstBytes(content: AsyncIterable<Buffer>, bytesMax: number): Promise<FileHead> {

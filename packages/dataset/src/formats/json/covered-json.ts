@@ -1,7 +1,7 @@
 // A regular expression for the JSON that inferred columns cover. It is twenty times as fast as finding the shape of each row.
 import { escapeRegExp } from "../../base/escape-reg-exp.ts";
 import type { DataType, Schema } from "../../plan/data-type.ts";
-import { contentOf } from "../compression/decompressed.ts";
+import { transientContentOf } from "../compression/decompressed.ts";
 import type { JsonForm } from "./json-values.ts";
 
 interface Syntax {
@@ -60,15 +60,14 @@ export async function coversFile(
   const syntax = { blanks: form === "newline_delimited" ? " \t\r" : " \t\r\n", end: String.raw`(?![-+.\w])` };
   // As Latin-1, a chunk may end inside a character.
   const row = new RegExp(String.raw`[\s,[]*${Buffer.from(rowPatternOf(fields, syntax)).toString("latin1")}`, "y");
-  let rest: Buffer = Buffer.alloc(0);
-  for await (const chunk of contentOf(source)) {
+  let rest = "";
+  for await (const chunk of transientContentOf(source)) {
     signal?.throwIfAborted();
-    const bytes = Buffer.concat([rest, chunk]);
-    const text = bytes.toString("latin1");
+    const text = rest + chunk.toString("latin1");
     let end = 0;
     while (row.test(text)) end = row.lastIndex;
-    rest = bytes.subarray(end);
+    rest = text.slice(end);
     if (rest.length > rowBytesMax) return false;
   }
-  return /^[\s\]]*$/.test(rest.toString("latin1"));
+  return /^[\s\]]*$/.test(rest);
 }

@@ -87,7 +87,7 @@ function learn(shape: Shape, value: unknown, format: TextFormat, depth: number):
 
 const integer = String.raw`-?(?:0|[1-9]\d{0,14})`;
 /** An escape or a space may hide a date. */
-const word = String.raw`"(?!["\s]|[\w .,/äÄ-]*\\|${inAnyCase(dateStart)})[^"\\\0-\x1f]*(?:\\(?:["\\/bfnrt]|u[\da-fA-F]{4})[^"\\\0-\x1f]*)*"`;
+const word = String.raw`"(?!["\s]|[\w .,/äÄ-]*\\[^"\\]|${inAnyCase(dateStart)})[^"\\\0-\x1f]*(?:\\(?:["\\/bfnrt]|u[\da-fA-F]{4})[^"\\\0-\x1f]*)*"`;
 
 /** No value matches in two ways, so a mismatch takes linear time. */
 function patternOf(shape: Shape, format: TextFormat): string {

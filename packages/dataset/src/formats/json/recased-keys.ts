@@ -1,6 +1,6 @@
 import { escapeRegExp } from "../../base/escape-reg-exp.ts";
 import { someType, type Schema } from "../../plan/data-type.ts";
-import { contentOf } from "../compression/decompressed.ts";
+import { transientContentOf } from "../compression/decompressed.ts";
 
 /** False if no key of a file differs only in case from a column or a field. It parses nothing, so it may err towards true. */
 export async function mayHaveRecasedKey(
@@ -24,9 +24,8 @@ export async function mayHaveRecasedKey(
   const flipped = Array.from(letters, (letter) => letter.charCodeAt(0) ^ 0x20);
   const overlap = [...names].reduce((most, name) => Math.max(most, name.length), 0) + 2;
   let rest = "";
-  for await (const chunk of contentOf(source)) {
+  for await (const bytes of transientContentOf(source)) {
     signal?.throwIfAborted();
-    const bytes = Buffer.from(chunk.buffer, chunk.byteOffset, chunk.byteLength);
     if (recased.test(rest + bytes.toString("latin1", 0, overlap))) return true;
     if (flipped.some((byte) => bytes.includes(byte)) && recased.test(bytes.toString("latin1"))) return true;
     rest = (rest + bytes.subarray(-overlap).toString("latin1")).slice(-overlap);

@@ -1,6 +1,6 @@
 import { isAscii } from "node:buffer";
 import { DatasetError } from "../../base/dataset-error.ts";
-import { chunkBytes, openReader } from "../../files/read-file.ts";
+import { chunkBytes, readRange } from "../../files/read-file.ts";
 import type { RemoteCopy } from "../../files/remote-copies.ts";
 import { isCompressed } from "../compression/decompressed.ts";
 import { readHead, readSmall } from "../compression/file-head.ts";
@@ -68,14 +68,9 @@ const tailBytes = 8 * 1024;
 /** Returns the last whole lines of a file. undefined: they would cost a request, or the decompression of the file. */
 export async function tailOf({ path, bytes, remote }: SampledFile, encoding: string): Promise<string | undefined> {
   if (remote !== undefined || isCompressed(path) || encoding.startsWith("utf-16")) return undefined;
-  const reader = await openReader(path);
-  try {
-    const last = await reader.read(Math.max(0, bytes - tailBytes), tailBytes);
-    const start = last.indexOf("\n") + 1;
-    return start === 0 ? undefined : decode(last.subarray(start), encoding, true);
-  } finally {
-    await reader.close();
-  }
+  const last = await readRange(path, Math.max(0, bytes - tailBytes), tailBytes);
+  const start = last.indexOf("\n") + 1;
+  return start === 0 ? undefined : decode(last.subarray(start), encoding, true);
 }
 
 /** True if only one line is invalid, or fewer than those with valid characters beyond ASCII. */

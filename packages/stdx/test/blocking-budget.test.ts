@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { BlockingBudget } from "../../src/node/blocking-budget.ts";
+import { BlockingBudget } from "../src/files/blocking-budget.ts";
 
 function createLoop() {
   let nowMs = 0;

@@ -1,0 +1,36 @@
+import { globSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { afterAll, describe, expect, it } from "vitest";
+import { localFiles } from "../../src/files/local-files.ts";
+import { readAtOnce } from "../../src/files/read-at-once.ts";
+import { readRange } from "../../src/files/read-file.ts";
+
+const directory = mkdtempSync(path.join(tmpdir(), "read-at-once-"));
+afterAll(() => rmSync(directory, { recursive: true }));
+for (const name of ["a.csv", "a.CSV", "aa", "a", ".csv", ".a.csv", "_a.csv", "a.csv.gz", "part-1.csv", "[a].csv"])
+  writeFileSync(path.join(directory, name), "0123456789");
+mkdirSync(path.join(directory, "folder.csv"));
+symlinkSync("missing", path.join(directory, "broken.csv"));
+const file = path.join(directory, "a.csv");
+
+describe("small reads of local files", () => {
+  it("leave the event loop to others once their budget is spent, and still give the same bytes", async () => {
+    while (readAtOnce(file, 0, 1) !== undefined);
+    const [bytes, status] = await Promise.all([readRange(file, 8, 5), localFiles.look(file)]);
+    expect(String(bytes)).toBe("89");
+    expect(status).toMatchObject({ kind: "file", bytes: 10 });
+  });
+
+  it("report a missing file as other reads do", async () => {
+    await expect(readRange(path.join(directory, "missing"), 0, 1)).rejects.toMatchObject({ code: "not-found" });
+  });
+
+  it.each(["*", "*.csv", "*.csv.gz", "a*", "a*a", "part-*.csv", "_*", ".*"])(
+    "match %s as the glob of Node.js does",
+    async (pattern) => {
+      const names = await Array.fromAsync(localFiles.match(directory, pattern, localFiles));
+      expect(names.sort()).toEqual(globSync(pattern, { cwd: directory }).sort());
+    },
+  );
+});
