@@ -1,6 +1,7 @@
 import { globSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { Readable } from "node:stream";
 import { afterAll, describe, expect, it } from "vitest";
 import { localFiles } from "../../src/files/local-files.ts";
 import { readAtOnce } from "../../src/files/read-at-once.ts";
@@ -29,8 +30,8 @@ describe("small reads of local files", () => {
   it.each(["*", "*.csv", "*.csv.gz", "a*", "a*a", "part-*.csv", "_*", ".*"])(
     "match %s as the glob of Node.js does",
     async (pattern) => {
-      const names = await Array.fromAsync(localFiles.match(directory, pattern, localFiles));
-      expect(names.sort()).toEqual(globSync(pattern, { cwd: directory }).sort());
+      const names = await Readable.from(localFiles.match(directory, pattern, localFiles)).toArray();
+      expect(new Set(names)).toEqual(new Set(globSync(pattern, { cwd: directory })));
     },
   );
 });

@@ -6,6 +6,7 @@ import { fromEngine, isValueFailure } from "../connection/engine-error.ts";
 import { useConnection } from "../connection/engine-instance.ts";
 import { jsFunctionsOf, lendJsFunctions } from "../connection/js-plan-functions.ts";
 import { batchesOf, openQuery } from "../connection/read-chunks.ts";
+import { InflatedCopies } from "../scan/inflated-copies.ts";
 import { statisticsOfScans } from "../scan/parquet/parquet-statistics.ts";
 import type { ScanFinder } from "../scan/scan-finder.ts";
 import { compilePlan } from "../sql/compile-plan.ts";
@@ -21,9 +22,9 @@ export function createHost(connections: ContextConnections, scans: ScanFinder): 
   const find: EngineHost["find"] = async (scan, connection) =>
     plannedTableOf(scan)?.found ?? (await scans.find(scan, connection));
   const compile: Compile = async (plan, connection, options = {}) => {
-    const { isWide = false, isAsWritten = false, onRewrite, onExtraRows, run } = options;
+    const { isWide = false, isAsWritten = false, onRewrite, onExtraRows, run, inflated } = options;
     if (run !== undefined) lendJsFunctions(plan, connection);
-    const { leaf, scans: found } = await openLeaves(plan, { connection, run, find, tableOf });
+    const { leaf, scans: found } = await openLeaves(plan, { connection, run, find, tableOf, inflated });
     const statistics = !isAsWritten && mayRewrite(plan) ? await statisticsOfScans(found, connection) : undefined;
     const rewritten = statistics === undefined ? plan : rewritePlan(plan, statistics, onRewrite);
     // A second attempt would repeat the effects of JavaScript functions.
@@ -38,18 +39,33 @@ export function createHost(connections: ContextConnections, scans: ScanFinder): 
     let isRewritten = false;
     let hasExtraRows = false;
     const onRewrite = (): void => void (isRewritten = true);
+    const mayCopy = mayRestart && "kind" in source && run.keepsAllRows === true && jsFunctionsOf([source]).length === 0;
+    const inflated = mayCopy ? new InflatedCopies(taskOptions.spillDirectory) : undefined;
+    const hasCopies = (): boolean => inflated !== undefined && inflated.sources.size > 0;
     const attempt = (isAsWritten: boolean): Promise<T> =>
       withRoom(async (isWide) => {
         const onExtraRows = isAsWritten || !mayRestart ? undefined : (): void => void (hasExtraRows = true);
-        const options = { isWide, isAsWritten, onRewrite, onExtraRows, run };
+        const options = { isWide, isAsWritten, onRewrite, onExtraRows, run, inflated };
         const sql = "kind" in source ? await compile(source, connection, options) : source.sql;
         // Tells regular expressions in JavaScript when they must stop.
         const deadline =
           run.scope.deadline < Infinity && sql.includes("tutti_deadline()") ? run.scope.deadline : undefined;
         if (deadline !== undefined) await connection.run(`SET VARIABLE tutti_deadline = ${Math.ceil(deadline)}`);
-        return await use(sql, connection, hasExtraRows && !isAsWritten);
+        return await use(sql, connection, (hasExtraRows && !isAsWritten) || hasCopies());
       });
-    return await attempt(false).catch((thrown: unknown) => {
+    const attemptWithCopies = async (): Promise<T> => {
+      try {
+        return await attempt(false);
+      } catch (thrown) {
+        if (!hasCopies()) throw thrown;
+      } finally {
+        await inflated?.remove();
+      }
+      // Without the copies, errors name the real files, and the disk has more room.
+      connection.throwIfEnded();
+      return await attempt(false);
+    };
+    return await attemptWithCopies().catch((thrown: unknown) => {
       // Statistics can mislead, and a rewritten query may keep values that cannot spill.
       if (isRewritten && fromEngine(thrown).code === "out-of-memory") return attempt(true);
       if (!hasExtraRows || !isValueFailure(thrown)) throw thrown;

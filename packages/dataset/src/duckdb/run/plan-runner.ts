@@ -12,6 +12,11 @@ import {
 import type { ColumnBatch } from "../../plan/column-batch.ts";
 import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { isBlocking, rowsMaxOf } from "../../plan/row-bound.ts";
+import { volatilityOf } from "../../plan/functions/registry.ts";
+import { someExpression } from "../../plan/walk-expression.ts";
+import { expressionsOf } from "../../plan/walk-plan.ts";
+import type { EngineConnection } from "../connection/engine-connection.ts";
+import { jsFunctionsOf } from "../connection/js-plan-functions.ts";
 import { admission } from "../connection/admission.ts";
 import { streamedRowsMin } from "../connection/read-chunks.ts";
 import { checkWhole, endsAtLimit } from "../scan/compressed-scans.ts";
@@ -23,7 +28,7 @@ import type { EngineHost } from "../stages/engine-host.ts";
 import type { PartitionedRuns } from "../stages/partitioned-runs.ts";
 import { stageRows, type Staging } from "../tables/stage-rows.ts";
 import { copyTo, filesOfQuery, type CopiedFile, type CopyTarget, type WrittenFiles } from "../write/copy-files.ts";
-import { fileFormOf } from "../write/file-form.ts";
+import { fileFormOf, notFinite } from "../write/file-form.ts";
 import { dataSourcesOf, scansIn } from "./open-leaves.ts";
 import { committedPlace } from "../write/check-save.ts";
 import { explainFailure } from "./explain-failure.ts";
@@ -134,7 +139,19 @@ export class PlanRunner {
   /** Writes the result with a single task. */
   #copyWhole(target: CopyTarget): Promise<CopiedFile> {
     const task = { ...target, attempt: attemptName({ partition: 0, attempt: 0 }), signal: this.#run.scope.signal };
-    return this.#tools.host.execute(this.#plan, (query, connection) => copyTo(query, task, connection), this.#run);
+    const { finiteColumns } = target.form;
+    const write = async (query: string, connection: EngineConnection): Promise<CopiedFile> => {
+      if (finiteColumns !== undefined && isRepeatable(this.#plan)) {
+        try {
+          return await copyTo(query, { ...task, form: { ...task.form, columns: finiteColumns } }, connection);
+        } catch (thrown) {
+          // The next attempt replaces the one file.
+          if (!String(thrown).includes(notFinite)) throw thrown;
+        }
+      }
+      return await copyTo(query, task, connection);
+    };
+    return this.#tools.host.execute(this.#plan, write, this.#run);
   }
 
   /** Finds the files that need a copy, because a query cannot run again after its first rows. True if there are new ones. */
@@ -199,4 +216,14 @@ function isStartOfScan(plan: ResolvedPlan): boolean {
     plan.kind === "scan" ||
     ((plan.kind === "project" || (plan.kind === "limit" && endsAtLimit(plan))) && isStartOfScan(plan.input))
   );
+}
+
+/** True if a plan only selects and filters the rows of files, so that a second run is cheap, has no effects and gives the same rows. */
+function isRepeatable(plan: ResolvedPlan): boolean {
+  if (plan.kind === "scan") return plan.scan.source === undefined;
+  if ((plan.kind !== "project" && plan.kind !== "filter") || jsFunctionsOf([plan]).length > 0) return false;
+  const mayDiffer = expressionsOf(plan).some((one) =>
+    someExpression(one, (part) => "plan" in part || part.kind === "window" || volatilityOf(part) !== undefined),
+  );
+  return !mayDiffer && isRepeatable(plan.input);
 }

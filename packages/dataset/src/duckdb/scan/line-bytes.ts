@@ -79,8 +79,9 @@ export function fetchChecked(
       const { source, path, bytes, lineBytesMax } = file;
       // A query that needs only the first rows must not decompress all.
       if (checked.has(file) || (isCompressed(source) && options.readsAll !== true)) continue;
+      const content = (): AsyncIterable<Buffer> => options.inflated?.keep(file, contentOf(source)) ?? contentOf(source);
       const isLong = isCompressed(source)
-        ? (await measureLines(contentOf(source), options.signal)).longest > reportedBytesMax
+        ? (await measureLines(content(), options.signal)).longest > reportedBytesMax
         : (source !== path || bytes > reportedBytesMax) && (await hasLongLine(source));
       if (isLong && lineBytesMax === undefined) throw longLineError(plainName(path));
       checked.add(file);

@@ -21,6 +21,7 @@ import type { LeafGuard } from "../sql/compile-plan.ts";
 import { emptySql } from "../sql/exchange-columns.ts";
 import { toEngineType } from "../values/engine-type.ts";
 import { convertStored } from "./convert-stored.ts";
+import { castOnce, castOnceBytesMin } from "./csv/cast-once.ts";
 import { findCsv } from "./csv/csv-scan.ts";
 import { findDecoded } from "./decoded/decoded-scan.ts";
 import { findJson } from "./json/json-scan.ts";
@@ -202,6 +203,10 @@ export function selectFrom(relation: string, { scan, found, fields, fileName, gu
   const isShort = (found.bytes ?? Infinity) < found.columns.length * shortColumnBytesMax;
   const { rows = relation, values } =
     isWide && isShort && scan.format !== "json" ? convertAsLists(scan, relation, spelled) : {};
+  const castsOnce = scan.format === "csv" && !isWide && (found.bytes ?? 0) >= castOnceBytesMin;
+  const early = fields.map(({ type }, index) =>
+    castsOnce && stored[index] ? castOnce(stored[index], type) : undefined,
+  );
   const columns = fields.map((field, index) => {
     const column = stored[index];
     if (column === undefined) return `${fileName}`;
@@ -211,9 +216,11 @@ export function selectFrom(relation: string, { scan, found, fields, fileName, gu
     const isHidden = isWide && column.format !== undefined && field.type.kind !== "string";
     const value =
       values?.get(column.name) ?? (isHidden ? `CASE WHEN ${column.sql} IS NOT NULL THEN ${cast()} END` : cast());
-    return withNullCheck(value, { scan, column, field, layout: found.layout });
+    return withNullCheck(early[index]?.valueOr(value) ?? value, { scan, column, field, layout: found.layout });
   });
-  const query = `SELECT ${columns.map((sql, index) => `${sql} AS c${index}`).join(", ") || "1"} FROM ${rows}`;
+  const items = [...new Set(early.flatMap((one) => one?.item ?? []))];
+  const from = items.length === 0 ? rows : `(SELECT *, ${items.join(", ")} FROM ${rows})`;
+  const query = `SELECT ${columns.map((sql, index) => `${sql} AS c${index}`).join(", ") || "1"} FROM ${from}`;
   const safe = guard && columns.map((sql) => (/\b(?:error|tutti_\w+)\(/.test(sql) ? undefined : sql));
   const conditions = [...conditionsOf(scan, found), ...((safe?.includes(undefined) && guard?.(safe)) || [])];
   return conditions.length === 0 ? query : `${query} WHERE ${conditions.join(" AND ")}`;

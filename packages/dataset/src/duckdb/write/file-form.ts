@@ -15,6 +15,8 @@ import { hasOwnQuotes, quotedCell } from "./csv-quotes.ts";
 export interface FileForm {
   /** Gives the columns `c0`, `c1` … their names and types. */
   readonly columns: string;
+  /** The same, but quicker. It fails with {@link notFinite} for NaN and infinities. undefined: there is no such form. */
+  readonly finiteColumns: string | undefined;
   /** Options of COPY. */
   readonly clauses: readonly string[];
   /** The columns that name folders, and the values of those that are partitions. */
@@ -48,6 +50,8 @@ export interface RowEncoding {
   readonly schema: Schema;
   readonly options: Parameters<RowFormat["write"]>[1];
 }
+
+export const notFinite = "tutti: a double is not finite";
 
 export const sliceColumn = "tutti_part";
 
@@ -93,6 +97,8 @@ export function fileFormOf(schema: Schema, target: SaveTarget): FileForm {
   const folders = slice === undefined ? partitionBy : [...partitionBy, sliceColumn];
   return {
     columns: columns.join(", "),
+    finiteColumns:
+      format === "json" && folders.length === 0 && !isDivided ? finiteColumnsOf(schema, columns) : undefined,
     clauses: [
       ...clauses,
       ...(fileBytesMax === undefined ? [] : sizeClauses(format, fileBytesMax / growth)),
@@ -113,6 +119,17 @@ export function fileFormOf(schema: Schema, target: SaveTarget): FileForm {
     recoding,
     ...(isPeerFormat(format) && { encoding: rowEncodingOf(format, schema, target) }),
   };
+}
+
+/** A column that may have "NaN" in quotes has the type JSON, so the engine prints each double, parses it and prints it again. */
+function finiteColumnsOf(schema: Schema, columns: readonly string[]): string | undefined {
+  if (!schema.some(({ type }) => type.kind === "double")) return undefined;
+  const quick = schema.map(({ name, type }, index) => {
+    const sql = `CAST(c${index} AS DOUBLE)`;
+    if (type.kind !== "double") return columns[index];
+    return `CASE WHEN isfinite(${sql}) THEN ${sql} WHEN ${sql} IS NOT NULL THEN error('${notFinite}') END AS ${sqlName(name)}`;
+  });
+  return quick.join(", ");
 }
 
 /** Spark reads an empty value in the name of a directory as NULL. */

@@ -1,0 +1,102 @@
+import { readdirSync, readFileSync, statSync, utimesSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import { Readable } from "node:stream";
+import { gzipSync } from "node:zlib";
+import { createPrng } from "@tutti/stdx";
+import { describe, expect, it } from "vitest";
+import { castOnceBytesMin } from "../../../src/duckdb/scan/csv/cast-once.ts";
+import { InflatedCopies } from "../../../src/duckdb/scan/inflated-copies.ts";
+import type { ScanFile } from "../../../src/duckdb/scan/scan-format.ts";
+import { col, createContext, t, udf, type DataFrame } from "../../../src/index.ts";
+import { openWithFolder } from "../../open-with-folder.ts";
+
+const { tutti, directory } = await openWithFolder();
+const prng = createPrng(1);
+
+function fileOf(name: string, content: string | Buffer): string {
+  writeFileSync(path.join(directory, name), content);
+  return path.join(directory, name);
+}
+
+describe("numbers of a large CSV file", () => {
+  const parts = ["", "-", "+", " ", "0", "1", "9", "12345678", ".", "e", "E", "_", "x", "/", ":", "inf", "nan"];
+  const part = (): string => parts[prng.nextUint32() % parts.length] ?? "";
+  const texts = Array.from({ length: 4000 }, (_, index) => Array.from({ length: 1 + (index % 5) }, part).join(""));
+  const csv = (pad: string): string =>
+    `a,b,pad\n${`1,1.5,${"p".repeat(200)}\n`.repeat(2700)}${texts.map((text) => `${text},${text},${pad}\n`).join("")}`;
+  const small = fileOf("small.csv", csv("p"));
+  const large = fileOf("large.csv", csv("p".repeat(castOnceBytesMin / texts.length)));
+
+  it.each([{}, { types: { a: t.long.nullable(), b: t.double.nullable() } }])(
+    "are those of a small one with %j",
+    async (options) => {
+      const read = (file: string): DataFrame =>
+        tutti.read.csv(file, { ...options, mode: "permissive", skipLastRows: 0 }).select("a", "b");
+      expect(await read(large).collect()).toEqual(await read(small).collect());
+    },
+  );
+});
+
+describe("a gzip file that a query reads whole", () => {
+  const rows = Array.from({ length: 80_000 }, (_, id) => `${id},${prng.nextUint32()}\n`).join("");
+  const plain = fileOf("rows.csv", `id,n\n${rows}`);
+  const packed = fileOf("rows.csv.gz", gzipSync(`id,n\n${rows}`));
+
+  it("gives its rows from a copy, which is removed", async () => {
+    const spillDirectory = path.join(directory, "spill");
+    await using own = createContext({ spillDirectory });
+    const expected = await own.read.csv(plain).collect();
+    utimesSync(spillDirectory, 0, 0);
+    expect(await own.read.csv(packed).collect()).toEqual(expected);
+    expect(statSync(spillDirectory).mtimeMs).toBeGreaterThan(0);
+    expect(readdirSync(spillDirectory)).toEqual([]);
+  });
+
+  it.each([
+    ["row", gzipSync(`id,n\n${rows}1,2,3\n`), /bad-row\.csv\.gz, line 80002/],
+    ["value", gzipSync(`id,n\n${rows}x,2\n`), /bad-value\.csv\.gz, line 80002/],
+    ["end", readFileSync(packed).subarray(0, -9), /bad-end\.csv\.gz/],
+  ])("is named by the error for a bad %s, and leaves no copy", async (kind, bytes, message) => {
+    const spillDirectory = path.join(directory, `spill-${kind}`);
+    await using own = createContext({ spillDirectory });
+    await expect(own.read.csv(fileOf(`bad-${kind}.csv.gz`, bytes)).collect()).rejects.toThrow(message);
+    expect(readdirSync(spillDirectory)).toEqual([]);
+  });
+
+  it.each([
+    ["the directory cannot be written", path.join(plain, "spill"), 1],
+    ["the content exceeds the bound", path.join(directory, "bound"), 257],
+  ])("is checked without a copy if %s", async (_, parent, mebibytes) => {
+    const copies = new InflatedCopies(parent);
+    const chunks = [Buffer.alloc(10), Buffer.allocUnsafe(mebibytes * 2 ** 20)];
+    const file = { source: packed, bytes: 2 ** 20 } as ScanFile;
+    expect(await Readable.from(copies.keep(file, Readable.from(chunks))).toArray()).toHaveLength(2);
+    expect(copies.sources.size).toBe(0);
+    await copies.remove();
+  });
+});
+
+describe("doubles in a JSON output", () => {
+  const bits = new Float64Array(Uint32Array.from({ length: 20_000 }, () => prng.nextUint32()).buffer);
+  const finite = [...bits.filter(Number.isFinite), 0, -0, 1, 0.1, 1e21, 5e-324, null];
+  const written = async (frame: DataFrame, name: string): Promise<readonly string[]> => {
+    const output = path.join(directory, name);
+    await frame.write.json(output);
+    return readdirSync(output).map((file) => readFileSync(path.join(output, file), "utf8"));
+  };
+
+  it.each([0.5, NaN, -Infinity])("are the same from files as from rows, with %s at the end", async (last) => {
+    const frame = tutti.createDataFrame([...finite, last].map((amount) => ({ amount })));
+    const file = path.join(directory, `in-${last}`);
+    await frame.write.parquet(file);
+    expect(await written(tutti.read.parquet(file), `a-${last}`)).toEqual(await written(frame, `b-${last}`));
+  });
+
+  it("call a function once for each row, also if one is NaN", async () => {
+    let callCount = 0;
+    const inverse = udf([t.long], t.double, (n) => ((callCount += 1), Number(n) / Number(n)));
+    const frame = tutti.read.csv(fileOf("calls.csv", "n\n1\n0\n")).select(inverse(col("n")).as("x"));
+    expect((await written(frame, "calls")).join("")).toBe('{"x":1.0}\n{"x":"NaN"}\n');
+    expect(callCount).toBe(2);
+  });
+});
