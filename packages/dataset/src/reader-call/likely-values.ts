@@ -41,9 +41,11 @@ function namesIds(name: string): boolean {
   return isIdentifier({ name, spelled: ["-"], others: [] });
 }
 
-/** True for strings of four digits, which are years or counts more often than codes. */
-export function hasShortNumbers(name: string, texts: readonly string[]): boolean {
-  return texts.length > 0 && texts.every((text) => /^[1-9]\d{3}$/.test(text)) && !namesIds(name);
+/** True for columns of numbers that warnings leave alone: years or counts of four digits, numbers with stars, and only gaps such as `..`. */
+export function hasLikelyNumbers(name: string, texts: readonly string[]): boolean {
+  const all = (form: RegExp): boolean => texts.every((text) => form.test(text.trim()));
+  const isStarred = all(/^[+-]?(?:0|[1-9]\d*)(?:\.\d+)?\**$/) && texts.some((text) => text.includes("*"));
+  return texts.length > 0 && (isStarred || all(/^[1-9]\d{3}$/) || all(/^(?:\. ?\.+|…)$/)) && !namesIds(name);
 }
 
 /** The forms of dates that inference takes for numbers or for text. */

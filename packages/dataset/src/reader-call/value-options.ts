@@ -20,7 +20,7 @@ import { textFormatOf } from "../plan/codecs/text-format.ts";
 import { stringType, type Schema } from "../plan/data-type.ts";
 import { sqlName } from "../plan/functions/sql-type.ts";
 import type { ScanNode } from "../plan/plan-node.ts";
-import { findCompactDates, hasShortNumbers, withoutBounds } from "./likely-values.ts";
+import { findCompactDates, hasLikelyNumbers, withoutBounds } from "./likely-values.ts";
 import type { ReadFile } from "./propose-call.ts";
 import type { Draft } from "./table-options.ts";
 
@@ -59,10 +59,10 @@ export async function addValueOptions(
     strings.map(({ name, type }, index) => {
       const all = [...rows.map((row) => row[`c${index}`]), ...(more.get(index) ?? [])];
       const own = all.filter((text): text is string => typeof text === "string" && text.trim() !== "");
-      if (format === "csv") return { name, texts: own, type: typeOfTexts(own, textFormatOf(scanOptions)) };
-      if (format === "excel" && hasShortNumbers(name, own)) return { name, texts: own, type, kind: "number" };
+      const kind = format !== "json" && hasLikelyNumbers(name, own) ? "number" : undefined;
+      if (format === "csv") return { name, texts: own, kind, type: typeOfTexts(own, textFormatOf(scanOptions)) };
       // In JSON, quotes around a number are deliberate.
-      return { name, texts: own, type, isDeclared: format === "json" && majorityOf(own) !== "date" };
+      return { name, texts: own, kind, type, isDeclared: format === "json" && majorityOf(own) !== "date" };
     });
   let columns = columnsWith(new Map());
   let proposal = proposeValues(columns, source);

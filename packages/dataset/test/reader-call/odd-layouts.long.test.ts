@@ -133,6 +133,9 @@ test.each([
     ["year,change", "2007,+1", "2008,+12*", "2009(a),-3", "2010,4"],
     /year: t.long[^]*change: t.long[^]*drops the marks/,
   ],
+  ["mostly starred numbers", ["town,change", "a,+12*", "b,+7*", "c,-3"], /change: t.long[^]*drops the marks/],
+  ["a column of only gaps", ["town,a,b", "x,1,..", "y,2,..", "z,7,.."], /b: t.long[^]*nullValue: "\.\."/],
+  ["classes above the units", [",<5,5 to 9,more", "town,farms,area,herds", ...rows], /"<5 farms": t.double/],
   ["hidden counts", ["town,cases", "a,12", "b,<5", "c,40", "d,7"], /cases: t.long[^]*reads "<5" as NULL/],
   [
     "signs of statistical offices",

@@ -132,7 +132,7 @@ function isWordForNull(text: string, others: readonly SampledColumn[]): boolean 
   return others.every(({ texts }) => {
     if (!texts.includes(text)) return true;
     if (withheld.test(word)) return false;
-    if (word !== "NA") return !/^(?:none|nil|nan?|missing|unknown|x|[*#]+)$/i.test(word) || word === "NaN";
+    if (word !== "NA") return !/^(?:none|nil|nan?|missing|unknown|x|\*+)$/i.test(word) || word === "NaN";
     return !texts.some((other) => other !== text && /^[A-Z]{2}$/.test(other.trim()));
   });
 }

@@ -1,6 +1,7 @@
 // Describes the rows of a CSV file or a sheet by how well they fit the columns of its table.
 import { isFilled, type TableRow } from "../text/odd-rows.ts";
 import { spellingOf } from "../text/spellings.ts";
+import { footnoteMark } from "./column-readings.ts";
 import { isPlaceholder } from "./propose-values.ts";
 
 type CellKind = "none" | "year" | "number" | "date" | "text";
@@ -40,7 +41,8 @@ export function linesOf(rows: readonly TableRow[]): readonly Line[] {
   return isSpaced ? lines.map((line) => ({ ...line, isApart: false })) : lines;
 }
 
-export function cellKindOf(text: string = ""): CellKind {
+export function cellKindOf(cell: string = ""): CellKind {
+  const text = cell.replace(footnoteMark, "").trimEnd();
   if (/^(?:1[89]|2[01])\d\d$/.test(text)) return "year";
   const spelling = spellingOf(text);
   if (spelling === "date") return "date";

@@ -136,7 +136,9 @@ function isComplete({ cells }: Line, { used }: Shape): boolean {
 function namesGroups(line: Line, below: readonly Line[], shape: Shape): boolean {
   const [first = 0] = shape.used;
   const main = below.at(-1) as Line;
-  const isLabel = (cell: string): boolean => cellKindOf(cell) !== "number" && !cell.endsWith(":");
+  // A bound such as `<5` names a class.
+  const isLabel = (cell: string): boolean =>
+    (cellKindOf(cell) !== "number" || /^[<>]/.test(cell)) && !cell.endsWith(":");
   // Cells that are merged downward can leave a row of the header empty.
   const namesOthers =
     !isTitle(line, shape) &&
