@@ -33,26 +33,32 @@ const local = renaming(localFiles);
 
 type Store = Pick<Location, "files" | "outputs">;
 
-const s3 = copying(s3Service);
-const azure = copying(azureService);
+const s3 = once(() => copying(s3Service));
+const azure = once(() => copying(azureService));
 
 /** Stores by scheme. Their paths begin with the host: `/host:port/path`. */
-const remote: Readonly<Record<string, Store>> = {
-  hdfs: renaming(hdfsFiles({ scheme: "hdfs", nameNodesOf })),
-  webhdfs: renaming(hdfsFiles({ scheme: "webhdfs", nameNodesOf: (host) => [`http://${host}`] })),
-  swebhdfs: renaming(hdfsFiles({ scheme: "swebhdfs", nameNodesOf: (host) => [`https://${host}`] })),
+const remote: Readonly<Record<string, () => Store>> = {
+  hdfs: once(() => renaming(hdfsFiles({ scheme: "hdfs", nameNodesOf }))),
+  webhdfs: once(() => renaming(hdfsFiles({ scheme: "webhdfs", nameNodesOf: (host) => [`http://${host}`] }))),
+  swebhdfs: once(() => renaming(hdfsFiles({ scheme: "swebhdfs", nameNodesOf: (host) => [`https://${host}`] }))),
   s3,
   s3a: s3,
   s3n: s3,
-  gs: copying(gcsService),
+  gs: once(() => copying(gcsService)),
   az: azure,
   abfs: azure,
   abfss: azure,
   wasb: azure,
   wasbs: azure,
-  http: renaming(httpFiles("http")),
-  https: renaming(httpFiles("https")),
+  http: once(() => renaming(httpFiles("http"))),
+  https: once(() => renaming(httpFiles("https"))),
 };
+
+/** Creates a store at its first use, so that programs with local files do not load its code. */
+function once(create: () => Store): () => Store {
+  let store: Store | undefined;
+  return () => (store ??= create());
+}
 
 function copying(service: ObjectService): Store {
   const files = createObjectStore(service);
@@ -92,7 +98,7 @@ export function locate(name: string, signal?: AbortSignal): Location {
     warnOfEscapes(rest);
     return { ...local, path: rest, nameOf: (other) => `${scheme}://${other}` };
   }
-  const store = remote[scheme.toLowerCase()];
+  const store = remote[scheme.toLowerCase()]?.();
   if (store !== undefined && !rest.startsWith("/") && rest !== "") {
     return {
       ...store,

@@ -56,7 +56,9 @@ export class JsRegistry {
       },
       lendRows: (id, rows) => void this.#lentRows.add(rowsById.set(id, rows)),
       prepare: (sql) => {
-        for (const name of builtInsOf(sql)) if (!this.#names.has(name)) this.#register(name, () => createBuiltIn(name));
+        // Most statements need not load the built-in functions.
+        const builtIns = sql.includes("tutti_js_") ? builtInsOf(sql) : [];
+        for (const name of builtIns) if (!this.#names.has(name)) this.#register(name, () => createBuiltIn(name));
         // Ids are random, so no value of a user contains one.
         return [...forwarders].reduce((text, [id, { name }]) => text.replaceAll(`"${id}"(`, `${name}(`), sql);
       },

@@ -107,7 +107,6 @@ const builtIns: Readonly<Record<string, BuiltIn>> = {
 
 /** Returns the names of the built-in functions that an SQL text calls. */
 export function builtInsOf(sql: string): readonly string[] {
-  if (!sql.includes("tutti_js_")) return [];
   return [...new Set(sql.match(/\btutti_js_[a-z_]+/g))].filter((name) => builtIns[name] !== undefined);
 }
 
