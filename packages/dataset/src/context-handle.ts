@@ -1,5 +1,5 @@
 import { broadcast } from "@tutti/runtime";
-import { randomUUID } from "node:crypto";
+import { randomUuid } from "@tutti/stdx";
 import { checkFunction, checkPartitionCount } from "./base/check-argument.ts";
 import { routeWarnings } from "./base/context-warnings.ts";
 import { DatasetError } from "./base/dataset-error.ts";
@@ -79,7 +79,7 @@ export function assembleContext(
 ): AssembledContext {
   registerValueClasses();
   const monitor = new QueryMonitor(executor.events, logger);
-  const contextKey = randomUUID();
+  const contextKey = randomUuid();
   let keyCount = 0;
   const host: RddHost = {
     module: workerModule,
@@ -102,7 +102,7 @@ export function assembleContext(
   executor.events.on("keptLost", forgetKept);
   const frames: Frames = createFrameSource({
     ...parts,
-    newKey: () => `tutti_${randomUUID().replaceAll("-", "")}`,
+    newKey: () => `tutti_${randomUuid().replaceAll("-", "")}`,
     createRdd: (lineage) => createRdd(host, lineage),
     ownsRdd: (rdd) => RddHandle.partsOf(checkRdd("toDF", rdd)).host === host,
     observer: monitor,

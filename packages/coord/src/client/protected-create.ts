@@ -1,6 +1,6 @@
+import { randomUuid } from "@tutti/stdx";
 import { CoordError } from "../coord-error.ts";
 import { childPath, nameOf, parentOf } from "../core/zookeeper-path.ts";
-import { randomUuid } from "./random-hex.ts";
 import type { Created, CreateOptions, Data, Session } from "./session.ts";
 
 /** Number of lost replies after which the create fails. */

@@ -1,9 +1,9 @@
-import { randomUUID } from "node:crypto";
 import { existsSync, rmSync } from "node:fs";
 import { mkdir, mkdtemp, rm, statfs } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { claimDirectory, removeDeadDirectories } from "@tutti/link/owned-directory";
+import { randomUuid } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 
 const prefix = "tutti-fragment-";
@@ -84,7 +84,7 @@ function claimed(directory: ReservedDirectory, creating: Promise<void>): Reserve
 
 /** Returns a new name for a temporary directory of this process. */
 function temporaryName(parent: string = tmpdir()): string {
-  return path.resolve(parent, `${fragmentPrefix(process.pid)}${randomUUID()}`);
+  return path.resolve(parent, `${fragmentPrefix(process.pid)}${randomUuid()}`);
 }
 
 const swept = new Set<string>();

@@ -5,6 +5,7 @@ import { createCallQueue, type CallBatch } from "../core/call-queue.ts";
 import type { JobEvents } from "../core/job-events.ts";
 import { thrownText } from "../executor/portable-error.ts";
 import { RuntimeError } from "../runtime-error.ts";
+import { afterMicrotasks } from "./after-microtasks.ts";
 import type { Call, CallAnswer, CallLane, RunningBatch } from "./call-lane.ts";
 import { BatchAborts } from "./batch-aborts.ts";
 import { CallAdmission } from "./call-admission.ts";
@@ -29,9 +30,6 @@ const steadyCountMin = 256;
 
 /** A call in a batch may be held up for `batchLateMs`, so one with a time limit below this gets a batch of its own. */
 const batchedTimeoutMsMin = 4 * batchLateMs;
-
-/** Fake timers of tests may replace `nextTick` later. */
-const afterMicrotasks: (run: () => void) => void = process.nextTick.bind(process);
 
 /** A call to start. */
 export interface NewCall<Code> {

@@ -1,6 +1,6 @@
-import { randomUUID } from "node:crypto";
 import { existsSync, rmSync } from "node:fs";
 import path from "node:path";
+import { randomUuid } from "@tutti/stdx";
 import type { KeepPlace } from "../core/job.ts";
 import { scratchPathOf, type AttemptPlace } from "./attempt-blocks.ts";
 import { giveUp, sharedCounter } from "./memory-budget.ts";
@@ -36,7 +36,7 @@ const prefix = "tutti-blocks-";
 export function createBlockStore({ memoryBytesMax, workBytesMax, spillDirectory }: BlockStoreOptions): BlockStore {
   const heldBytes = sharedCounter();
   // Created by the first attempt that spills. Most executors never spill. The process id serves if a kill comes before the claim.
-  const directory = path.join(spillDirectory, `${prefix}${process.pid}-${randomUUID()}`);
+  const directory = path.join(spillDirectory, `${prefix}${process.pid}-${randomUuid()}`);
   let attemptCount = 0;
   let claiming: ReturnType<typeof claimDirectory> | undefined;
   let sweeping: Promise<void> | undefined;

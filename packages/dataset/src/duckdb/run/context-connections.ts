@@ -1,4 +1,4 @@
-import { randomUUID } from "node:crypto";
+import { randomUuid } from "@tutti/stdx";
 import { contextClosed } from "../../base/aborted.ts";
 import type { QueryScope } from "../../base/query-scope.ts";
 import { sqlName } from "../../plan/functions/sql-type.ts";
@@ -22,7 +22,7 @@ export interface ContextConnections {
 }
 
 export function openContextConnections({ timeZone, limits, isRemote = false }: FrameEngineOptions): ContextConnections {
-  const instanceId = randomUUID();
+  const instanceId = randomUuid();
   const closeInstance = limits && addInstance(instanceId, limits);
   const open = new Set<EngineConnection>();
   let isClosed = false;

@@ -1,5 +1,4 @@
-import { randomUUID } from "node:crypto";
-import { warnLate } from "@tutti/stdx";
+import { randomUuid, warnLate } from "@tutti/stdx";
 import { importModules } from "../closure/import-modules.ts";
 import type { Logger } from "../../logger.ts";
 import { setVariables, type ThreadState, type Variables } from "./state-options.ts";
@@ -20,7 +19,7 @@ const applied = new Set<Variables>();
 const hidden = new Map<string, string | undefined>();
 
 export function createInProcessState({ setup, env }: ThreadState, logger: Logger | undefined): InProcessState {
-  const user = { id: randomUUID() };
+  const user = { id: randomUuid() };
   const hasEnv = Object.keys(env).length > 0;
   const running = new Set<object>();
   let ready: Promise<unknown> | undefined;

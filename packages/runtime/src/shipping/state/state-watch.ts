@@ -1,5 +1,5 @@
-import { randomUUID } from "node:crypto";
 import { pathToFileURL } from "node:url";
+import { randomUuid } from "@tutti/stdx";
 import type { ClosureGraph, GraphNode } from "../closure/graph.ts";
 import { loadedFiles } from "../project/loaded-files.ts";
 import { moduleFileOf } from "../project/module-file-of.ts";
@@ -48,7 +48,7 @@ const usesLocale =
   /(?:\.toLocale\w+|\bIntl\.\w+)\(\s*(?:\)|undefined|void 0|\[\])|\.localeCompare\([^,)]*(?:\)|,\s*(?:undefined|void 0))/;
 const datePackages = /^(?:date-fns|dayjs|luxon|moment)(?:\/|$)/;
 
-export function createStateWatch({ driver = randomUUID(), ...options }: WatchOptions): StateWatch {
+export function createStateWatch({ driver = randomUuid(), ...options }: WatchOptions): StateWatch {
   const shapes = new Map<string, { readonly budget: CheckBudget; readonly state: UsedState }>();
   let preparedFiles: ReadonlySet<string> | undefined;
   return {

@@ -1,3 +1,5 @@
+import { closeSync, openSync, readSync } from "node:fs";
+
 const poolBytes = 512;
 let pool = "";
 
@@ -9,7 +11,7 @@ export function randomHex(count: number): string {
   return digits;
 }
 
-/** Returns a UUID of version 4. */
+/** Returns a UUID of version 4, without loading `crypto`. Not for functions that travel to threads: they would copy the pool. */
 export function randomUuid(): string {
   return `${randomHex(8)}-${randomHex(4)}-4${randomHex(3)}-8${randomHex(3)}-${randomHex(12)}`;
 }
@@ -19,7 +21,6 @@ function readRandomBytes(): Buffer {
   const bytes = Buffer.alloc(poolBytes);
   // Deno would ask for the permission.
   if (process.platform === "win32" || "Deno" in globalThis) return crypto.getRandomValues(bytes);
-  const { closeSync, openSync, readSync } = process.getBuiltinModule("node:fs");
   let fd: number | undefined;
   try {
     fd = openSync("/dev/urandom", "r");
