@@ -72,6 +72,9 @@ importers:
       '@changesets/cli':
         specifier: 3.0.3
         version: 3.0.3
+      '@jridgewell/remapping':
+        specifier: 2.3.5
+        version: 2.3.5
       '@stryker-mutator/instrumenter':
         specifier: 10.1.1
         version: 10.1.1
@@ -114,6 +117,9 @@ importers:
       knip:
         specifier: 6.44.2
         version: 6.44.2
+      magic-string:
+        specifier: 0.30.21
+        version: 0.30.21
       oxfmt:
         specifier: 0.78.0
         version: 0.78.0

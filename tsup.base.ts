@@ -4,6 +4,13 @@ import path from "node:path";
 import type { Plugin } from "esbuild";
 import { defineConfig, type Options } from "tsup";
 
+export interface JoinOptions {
+  /** Files whose code joins that of `src/index.ts`. */
+  readonly roots?: readonly string[];
+  /** Entries that must not import that code. */
+  readonly separate?: RegExp;
+}
+
 export interface PackageBuild {
   readonly entry: string[] | Record<string, string>;
   readonly esbuildPlugins?: Plugin[];
@@ -65,28 +72,27 @@ export function requireNodeVersion({ name, engines }: EngineManifest): Plugin {
 }
 
 /**
- * Keeps the code of the main entry in few files, because Node.js takes about a millisecond to find and link each. esbuild makes a chunk for
- * each set of entries and dynamic imports that share code. So this lets them all import the main entry, except those that match `separate`,
- * such as the ones that threads load without it.
+ * Keeps the code of the main entry in one chunk, because Node.js takes about a millisecond to find and link each. esbuild makes a chunk for
+ * each set of entries and dynamic imports that share code, so this lets them all import the main entry.
  */
-export function joinChunks(separate: RegExp): Plugin {
-  const main = path.resolve("src/index.ts");
-  const namespace = "with-main";
+export function joinChunks({ roots = [], separate }: JoinOptions = {}): Plugin {
+  const joined = ["src/index.ts", ...roots].map((root) => `import "./${root}";`).join(" ");
+  const namespace = "with-roots";
   return {
     name: "join-chunks",
     setup(build) {
-      build.onResolve({ filter: /\.ts$/ }, (given) => {
-        const file = path.resolve(given.resolveDir, given.path);
-        if (given.namespace === namespace || file === main) return { path: file, sideEffects: true };
+      build.onResolve({ filter: /\.ts$|^@tutti\// }, async (given) => {
+        if (given.namespace === namespace) return { path: path.resolve(given.path), sideEffects: true };
         const isEntry = given.kind === "entry-point" || given.kind === "dynamic-import";
-        if (!isEntry || separate.test(given.path)) return undefined;
-        return { path: path.relative(".", file), namespace };
+        if (!isEntry || separate?.test(given.path) === true) return undefined;
+        const found = await build.resolve(given.path, { resolveDir: given.resolveDir, kind: "import-statement" });
+        return found.external ? undefined : { path: path.relative(".", found.path), namespace };
       });
       build.onLoad({ filter: /./, namespace }, async (entry) => {
         // esbuild keeps only the hashbang of an entry, and this module takes the entry's place.
         const hashbang = /^#!.*\n/.exec(await readFile(entry.path, "utf8"))?.[0] ?? "";
         const exported = JSON.stringify(`./${entry.path}`);
-        return { contents: `${hashbang}import "./src/index.ts"; export * from ${exported};`, resolveDir: "." };
+        return { contents: `${hashbang}${joined} export * from ${exported};`, resolveDir: "." };
       });
     },
   };

@@ -48,7 +48,7 @@ export default packageConfig({
     "testing/index": "src/testing/index.ts",
     cli: "src/cli/main.ts",
   },
-  esbuildPlugins: [inlineHostCode, joinChunks(/^$/)],
+  esbuildPlugins: [inlineHostCode, joinChunks()],
   // As a dependency, this CommonJS module would make Node.js start its lexer. Its licence is in NOTICE.
   bundled: [/^eventemitter3$/],
   plugins: [requireBuiltins, onlyAscii],

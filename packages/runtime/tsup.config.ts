@@ -1,6 +1,7 @@
 import { copyFileSync, mkdirSync } from "node:fs";
 import type { Plugin } from "esbuild";
-import { packageConfig } from "../../tsup.base.ts";
+import { lateFiles } from "../../scripts/build/late-files.ts";
+import { joinChunks, packageConfig } from "../../tsup.base.ts";
 import { page } from "./src/cluster/web/page.ts";
 
 const imported = { index: "src/index.ts", "cluster/index": "src/cluster/index.ts" };
@@ -27,4 +28,9 @@ const lazyAcorn: Plugin = {
   },
 };
 
-export default packageConfig({ entry: { ...imported, ...started }, esbuildPlugins: [inlinePage, lazyAcorn] });
+export default packageConfig({
+  entry: { ...imported, ...started },
+  esbuildPlugins: [inlinePage, lazyAcorn, joinChunks(), lateFiles({})],
+  // As a dependency, every thread would load it. Its licence is in NOTICE.
+  bundled: [/^eventemitter3$/],
+});

@@ -328,6 +328,7 @@ export const suites: readonly Suite[] = [
     name: "recipes",
     about: 'the page "In your project" with bundlers, test runners, Bun and Deno',
     program: "scripts/recipes/test-recipes.ts",
+    sample: "esbuild next vitest jest bun deno",
     nightly: "",
   },
   {

@@ -6,7 +6,7 @@ import { packPackages } from "../release/pack-packages.ts";
 import { publishedPackages, root } from "../release/published-packages.mjs";
 import { repositoryUrl } from "../release/stage-package.mjs";
 
-const inputs = ["*.{ts,json,yaml}", "packages/*/*", "packages/*/src/**", "scripts/release/*"];
+const inputs = ["*.{ts,json,yaml}", "packages/*/*", "packages/*/src/**", "scripts/{build,release}/*"];
 
 /** Returns a folder `packs` with the tarballs of the working tree. It packs again only if an input of the build has changed. */
 export function packsFolder(): string {

@@ -11,6 +11,7 @@ import { modelChecks } from "../../../dataset/test/spark/model-checks.ts";
 import { sparkClassPath, startSpark } from "../../../dataset/test/spark/start-spark.ts";
 import { streamChecks } from "../../../dataset/test/spark/stream-checks.ts";
 import { startPostgres } from "../postgres/start-postgres.ts";
+import { checkBuiltPackages } from "./check-built-packages.ts";
 import { checkDeltaChanges, checkDeltaWrites } from "./check-delta.ts";
 import { checkDeltaValues } from "./check-delta-values.ts";
 import { checkPostgresWrites } from "./check-postgres.ts";
@@ -55,6 +56,7 @@ try {
     ...modelChecks(spark),
   };
   for (const [name, run] of Object.entries(others)) await check(name, run);
+  await tally.check("the built packages run functions on Spark", () => checkBuiltPackages(server.address));
   await tally.check("each check of the sample exists", () => assert.deepEqual([...wanted], []));
 } finally {
   await Promise.all([server.stop(), s3.stop(), postgres.close()]);

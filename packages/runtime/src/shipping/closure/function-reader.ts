@@ -179,7 +179,7 @@ export class FunctionReader {
     if (this.#scripts.size >= scriptsMax) this.#forget();
     const url = this.#inspector.urlOf(scriptId) ?? "";
     // A chunk of our own build takes half a second to parse. It has a list of exports, so its imports are sent as copies anyway.
-    const isOwnChunk = /^file:.*\/dist\/chunk-\w+\.js$/.test(url) && isOwnFile(fileURLToPath(url));
+    const isOwnChunk = /^file:.*\/dist\/chunk-\w+\.c?js$/.test(url) && isOwnFile(fileURLToPath(url));
     const source = isOwnChunk ? "" : this.#inspector.sourceOf(scriptId);
     // A module without variables has no scope, and code of `eval` in a module is no module itself.
     const isModule = this.#inspector.isModule(scriptId) || scopes.some((scope) => scope.description === "Module");

@@ -1,5 +1,5 @@
 // `registerHooks` is not imported by name, because Bun does not have it and would refuse the whole package.
-import nodeModule, { createRequire, isBuiltin } from "node:module";
+import { createRequire, isBuiltin } from "node:module";
 import { existsSync, realpathSync } from "node:fs";
 import path from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
@@ -102,7 +102,7 @@ function isFile(importer: string): boolean {
 export function resolveFrom(importer: string, specifier: string): string {
   if (/^\.{0,2}\//.test(specifier))
     return new URL(specifier, importer.includes("/node_modules/") ? localImporter(importer) : importer).href;
-  const registerHooks = nodeModule.registerHooks as typeof nodeModule.registerHooks | undefined;
+  const { registerHooks } = process.getBuiltinModule("node:module") as Partial<typeof import("node:module")>;
   if (registerHooks === undefined) return pathToFileURL(createRequire(importer).resolve(specifier)).href;
   const token = `tutti-resolve:${specifier}`;
   const hooks = registerHooks({

@@ -1,0 +1,118 @@
+// @ts-check
+// Runs the source files of a package at their first use. The build copies this file beside the chunk whose files it loads.
+"use strict";
+
+/** @typedef {{ readonly v: unknown }} Reference */
+/** @typedef {Readonly<Record<string, unknown>>} Exports */
+/** @typedef {(late: (file: number, name: string) => Reference, outer: readonly Reference[]) => Exports} Factory */
+
+/**
+ * @typedef {object} Layout
+ * @property {string} name The module with a factory for each file. This name also follows the last factory.
+ * @property {readonly (readonly [line: number, start: number, end: number])[]} places Of the factories in that module, in bytes.
+ * @property {number} nameStart
+ * @property {Readonly<Record<string, readonly string[]>>} builtins The names that the files import from slow modules of Node.js.
+ * @property {readonly (() => unknown)[]} outer What only the chunk can evaluate: its imports, `import()` and `import.meta`.
+ */
+
+/** A name from outside a file. The members with symbols let a function that uses it travel to another thread. */
+class Outer {
+  /** @param {() => unknown} read */
+  constructor(read) {
+    this.read = read;
+  }
+
+  get v() {
+    return this.read();
+  }
+
+  [Symbol.for("tutti.serialize")]() {
+    return { v: this.v };
+  }
+
+  /** @param {Reference} reference */
+  static [Symbol.for("tutti.deserialize")](reference) {
+    return reference;
+  }
+}
+
+/** An export of another file. It never changes, so it becomes a plain property. */
+class Late extends Outer {
+  /** @override */
+  get v() {
+    const value = this.read();
+    Object.defineProperty(this, "v", { value });
+    return value;
+  }
+}
+
+// The analysis of a function's effects runs only the getters of modules.
+for (const { prototype } of [Outer, Late]) Object.defineProperty(prototype, "__esModule", { value: true });
+
+/**
+ * Reads the module with the factories, and returns a function that compiles one of them. Nothing is read later, so a program does not notice
+ * if its packages are replaced, or if it loses the right to read them. undefined: the module must be required as a whole.
+ *
+ * @param {Layout} layout
+ * @returns {((file: number) => Factory) | undefined}
+ */
+function readFactories({ name, places, nameStart }) {
+  try {
+    const { runInThisContext } = process.getBuiltinModule("node:vm");
+    // jest and the vm pools of vitest run us in a context of their own. Node.js knows only the source maps of modules.
+    if (runInThisContext("Object") !== Object || process.sourceMapsEnabled) return undefined;
+    const filename = process.getBuiltinModule("node:path").join(__dirname, name);
+    const bytes = process.getBuiltinModule("node:fs").readFileSync(filename);
+    // A patch or other line ends have moved the factories.
+    if (bytes.toString("utf8", nameStart, nameStart + name.length) !== name) return undefined;
+    return (file) => {
+      const [lineOffset, start, end] = /** @type {Layout["places"][number]} */ (places[file]);
+      return runInThisContext(bytes.toString("utf8", start, end), { filename, lineOffset });
+    };
+  } catch {
+    // We are part of a user's bundle.
+    return undefined;
+  }
+}
+
+/**
+ * Returns a function that loads a module of Node.js at its first use. Like an import, it does not follow a test that replaces an export.
+ *
+ * @param {Layout["builtins"]} names
+ * @param {boolean} isLate
+ * @returns {(specifier: string) => Exports}
+ */
+function openBuiltins(names, isLate) {
+  /** @type {Record<string, Exports>} */
+  const copies = {};
+  /** @type {(specifier: string) => Exports} */
+  const copy = (specifier) => {
+    const builtin = /** @type {Exports} */ (process.getBuiltinModule(specifier));
+    return Object.fromEntries((names[specifier] ?? []).map((name) => [name, builtin[name]]));
+  };
+  const { moduleLoadList: loaded = [] } = /** @type {{ readonly moduleLoadList?: readonly string[] }} */ (process);
+  for (const specifier of Object.keys(names))
+    if (!isLate || loaded.includes(specifier.replace("node:", "NativeModule "))) copies[specifier] = copy(specifier);
+  return (specifier) => (copies[specifier] ??= copy(specifier));
+}
+
+/** @param {Layout} layout */
+exports.openFiles = (layout) => {
+  const compile = readFactories(layout);
+  // Bundlers follow this `require`.
+  const factories = compile === undefined ? require("./late-factories.cjs").factories : [];
+  const outer = layout.outer.map((read) => new Outer(read));
+  /** @type {(Exports | undefined)[]} */
+  const loaded = layout.places.map(() => undefined);
+
+  /** @type {(file: number, name: string) => unknown} Returns an export of a file. */
+  const use = (file, name) => {
+    loaded[file] ??= (compile?.(file) ?? /** @type {Factory} */ (factories[file]))(late, outer);
+    return loaded[file][name];
+  };
+
+  /** @type {(file: number, name: string) => Reference} Returns a reference that calls `use` when it is read. */
+  const late = (file, name) => new Late(() => use(file, name));
+
+  return { use, late, builtin: openBuiltins(layout.builtins, compile !== undefined) };
+};

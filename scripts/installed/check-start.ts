@@ -1,0 +1,133 @@
+// Checks that the built packages load little code, and that loading it late changes nothing: node scripts/installed/check-start.ts
+import assert from "node:assert/strict";
+import { globSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import { createTally } from "@tutti/testkit";
+import { buildSync } from "esbuild";
+import { root } from "../release/published-packages.mjs";
+import { createProject } from "./project.ts";
+import { countCompiled, growingProgram, startPrograms } from "./start-programs.ts";
+import { tarballs } from "./tarballs.ts";
+
+const project = createProject(tarballs());
+const tally = createTally();
+const inProject = (name: string): string => path.join(project.folder, name);
+
+function run(code: string, { flags = [], threads = 0 }: { flags?: readonly string[]; threads?: number } = {}): string {
+  project.write("main.mjs", code);
+  return project.run([process.execPath, ...flags, "main.mjs"], { env: { THREADS: String(threads) } });
+}
+
+/** Returns the module with the factories of a package. */
+function factoriesOf(name: string): string {
+  const [file] = globSync(`node_modules/@tutti/${name}/dist/*_files.cjs`, { cwd: project.folder });
+  return inProject(file ?? assert.fail(`${name} has no late files`));
+}
+
+project.write("count.cjs", countCompiled);
+project.write("orders.csv", "shop,amount,day\nNorth,1.5,2024-01-31\nSouth,2,2024-02-01\n");
+project.write("double.mjs", "export const double = (x) => 2 * x;");
+for (const [name, { code, kilobytesMax }] of Object.entries(startPrograms)) {
+  await tally.check(`${name} compiles at most ${kilobytesMax} kB`, () => {
+    const kilobytes = Number(run(code, { flags: ["--require", "./count.cjs"] }));
+    console.log(`${name}: ${kilobytes} kB`);
+    assert.ok(kilobytes > kilobytesMax / 2 && kilobytes <= kilobytesMax, `got ${kilobytes} kB`);
+  });
+}
+
+const whole = `${growingProgram}await first(); await rest();`;
+project.write(
+  "sources.mjs",
+  whole.replace("@tutti/dataset", import.meta.resolve("../../packages/dataset/src/index.ts")),
+);
+const expected = project.run([process.execPath, "--conditions=@tutti/source", "sources.mjs"]);
+
+await tally.check("the built packages have the results of the sources, also on threads", () => {
+  for (const threads of [0, 2]) assert.equal(run(whole, { threads }), expected);
+});
+
+await tally.check("the results are the same with source maps, for which all files are compiled at once", () => {
+  assert.equal(run(whole, { flags: ["--enable-source-maps"], threads: 2 }), expected);
+});
+
+await tally.check("frames work if code from strings is forbidden", () => {
+  const code = `${growingProgram}console.log(await tutti.sparkSql("select upper('a') as a").collect()); await tutti.close();`;
+  assert.equal(run(code, { flags: ["--disallow-code-generation-from-strings"] }), "[ { a: 'A' } ]\n");
+});
+
+await tally.check("frames have the same results in a minified bundle", () => {
+  const unbundled = run(`${growingProgram}await frames(); await tutti.close();`);
+  const external = ["@duckdb/*"];
+  const files = { entryPoints: [inProject("main.mjs")], outfile: inProject("out/bundle.mjs") };
+  buildSync({ ...files, external, bundle: true, minify: true, format: "esm", platform: "node", logLevel: "error" });
+  assert.equal(project.run([process.execPath, "out/bundle.mjs"]), unbundled);
+});
+
+await tally.check("a running program does not notice that its packages are removed", () => {
+  const remove = `(await import("node:fs")).renameSync("node_modules", "removed");`;
+  try {
+    assert.equal(run(`${growingProgram}await first(); ${remove} await rest();`), expected);
+  } finally {
+    renameSync(inProject("removed"), inProject("node_modules"));
+  }
+});
+
+await tally.check("a running program does not notice that a test replaces the functions of fs and crypto", () => {
+  const mock = `for (const builtin of [fs, fs.promises, crypto])
+  for (const [name, value] of Object.entries(builtin))
+    if (typeof value === "function" && /^[a-z]/.test(name) && name !== "writeSync")
+      Reflect.set(builtin, name, () => { throw new Error(name + " is mocked"); });`;
+  const imports = 'import crypto from "node:crypto"; import fs from "node:fs";';
+  assert.equal(run(`${imports}${growingProgram}await first(); ${mock} await rest();`), expected);
+});
+
+await tally.check("every file can run, in any order", () => {
+  for (const name of ["runtime", "dataset"]) {
+    const chunk = path.relative(project.folder, factoriesOf(name)).replaceAll("\\", "/").replace("_files.cjs", ".js");
+    const fileCount = readFileSync(factoriesOf(name), "utf8").match(/^\(function \(\$late, \$outer\)/gm)?.length ?? 0;
+    assert.ok(fileCount > 100);
+    run(`import addon from "@duckdb/node-bindings"; import { giveAddon, use } from "./${chunk}";
+giveAddon(addon);
+for (let file = ${fileCount - 1}; file >= 0; file -= 1) use(file, "");`);
+  }
+});
+
+await tally.check("a stack trace has the line in the built file, and with source maps that in the source", () => {
+  const code = `import { createContext } from "@tutti/dataset";
+try { createContext({ threads: 1, executor: {} }); } catch (error) { console.log(error.stack.split("\\n")[1]); }`;
+  const lineOf = (frame: string, fileOf: (name: string) => string): string => {
+    const [, file = "", line, column] = /at executorFor \((.*):(\d+):(\d+)\)/.exec(frame) ?? assert.fail(frame);
+    return (
+      readFileSync(fileOf(file), "utf8")
+        .split("\n")
+        [Number(line) - 1]?.slice(Number(column) - 1) ?? ""
+    );
+  };
+  const thrown = /^new DatasetError(?:\.v)?\(.*threads and executor cannot be used together/;
+  assert.match(lineOf(run(code), String), thrown);
+  const sourceOf = (file: string): string => path.join(root, "packages", file.replace(/.*@tutti/, ""));
+  assert.match(lineOf(run(code, { flags: ["--enable-source-maps"] }), sourceOf), /threads and executor cannot be/);
+});
+
+await tally.check("a Node.js without zstd gets the required version at the import", () => {
+  project.write("old-zlib.mjs", "export const constants = {};");
+  const hook = `import { registerHooks } from "node:module";
+const old = { url: new URL("old-zlib.mjs", import.meta.url).href, shortCircuit: true };
+registerHooks({ resolve: (name, context, next) => (name === "node:zlib" ? old : next(name, context)) });`;
+  for (const name of ["runtime", "dataset"])
+    assert.throws(
+      () => run(`${hook} await import("@tutti/${name}");`),
+      /@tutti\/\w+ requires Node\.js 22\.18 or newer/,
+    );
+});
+
+await tally.check("a patch or other line ends in the built files do no harm", () => {
+  const file = factoriesOf("dataset");
+  writeFileSync(
+    file,
+    readFileSync(file, "utf8").replace("cannot be used together", "are patched").replaceAll("\n", "\r\n"),
+  );
+  assert.equal(run(whole), expected);
+});
+
+process.exitCode = tally.finish();
