@@ -50,7 +50,7 @@ function caseOf(project: Project, name: string, { callCount, targetRatioMax, cpu
     targetRatioMax,
     hasCpuRatio: false,
     runOurs: () => runFastest("tutti"),
-    runReference: () => (cpuPeer === undefined ? runFastest("piscina", "tinypool") : runFastest(cpuPeer)),
+    runReference: () => runFastest(...(cpuPeer?.split(" or ") ?? ["piscina", "tinypool"])),
     lastTimeMs: () => lastMs,
     ...(name === inlineName && { figures: () => ({ "with a variable, µs for each call": variableMicros() }) }),
   };

@@ -1,4 +1,4 @@
-// Runs one kind of work on two threads of one library, and prints its time and a hash of its last result: main.js LIBRARY WORK
+// Runs one kind of work on the threads of one library, and prints its time and a hash of its last result: main.js LIBRARY WORK
 import { createHash } from "node:crypto";
 import * as tasks from "./tasks.ts";
 import { withVariable, works, type Pool, type Work } from "./work.ts";
@@ -17,11 +17,11 @@ interface Workerpool {
 
 type Task = (value: unknown) => unknown;
 
-async function openPool(library: string, { job }: Work): Promise<Pool> {
+async function openPool(library: string, { job, threads = 2 }: Work): Promise<Pool> {
   const file = new URL(job === undefined ? "./tasks.ts" : `./jobs/${job.name}.mjs`, import.meta.url).href;
   if (library === "tutti") {
     const runtime = await import("@tutti/runtime");
-    const executor = runtime.createExecutor({ threads: 2 });
+    const executor = runtime.createExecutor({ threads });
     const run =
       job && (job.isNamed ? runtime.exportOf(file, "run") : ((await import(file)) as { readonly run: Task }).run);
     const functions = { ...tasks, run };
@@ -34,11 +34,11 @@ async function openPool(library: string, { job }: Work): Promise<Pool> {
   }
   const { default: exported } = (await import(library)) as { readonly default: unknown };
   if (library === "workerpool") {
-    const peer = (exported as Workerpool).pool({ minWorkers: 2, maxWorkers: 2 });
+    const peer = (exported as Workerpool).pool({ minWorkers: threads, maxWorkers: threads });
     const call = (): Promise<never> => Promise.reject(new Error("workerpool runs only inline functions here"));
     return { call, addInline: (a) => peer.exec((x, y) => x + y, [a, 1]), close: () => peer.terminate() };
   }
-  const peer = new (exported as PeerClass)({ filename: file, minThreads: 2, maxThreads: 2 });
+  const peer = new (exported as PeerClass)({ filename: file, minThreads: threads, maxThreads: threads });
   return { call: (name, value) => peer.run(value, { name }), close: () => peer.destroy() };
 }
 
@@ -65,7 +65,7 @@ async function repeat(pool: Pool, { callCount, atOnce, run }: Omit<Work, "target
 const [library = "", name = ""] = process.argv.slice(2);
 const work = name === "with a variable" ? withVariable : works[name]!;
 const pool = await openPool(library, work);
-if (work.cpuPeer !== undefined) await repeat(pool, { ...work, callCount: work.callCount / 4 });
+if (work.callCount > 1 && work.cpuPeer !== undefined) await repeat(pool, { ...work, callCount: work.callCount / 4 });
 else if (work.callCount > 1)
   await repeat(pool, { callCount: 200, atOnce: 4, run: ({ call }, a) => call("add", { a, b: 1 }) });
 const nowMs = work.cpuPeer === undefined ? (): number => performance.now() : cpuMs;

@@ -15,7 +15,9 @@ export interface Work {
   readonly atOnce: number;
   readonly targetRatioMax: number;
   /** The peer whose CPU time is compared. undefined: the elapsed time of the faster of piscina and tinypool. */
-  readonly cpuPeer?: "piscina" | "workerpool";
+  readonly cpuPeer?: "piscina" | "workerpool" | "piscina or tinypool";
+  /** Default: 2. */
+  readonly threads?: number;
   /** A module in `jobs/`, and how Tutti gets its function. */
   readonly job?: { readonly name: string; readonly isNamed: boolean };
   readonly run: (pool: Pool, index: number) => Promise<unknown>;
@@ -48,6 +50,17 @@ function realJob(job: Work["job"] & {}, callCount: number, inputOf: (index: numb
   return { callCount, atOnce: 4, targetRatioMax: job.isNamed ? 1.2 : 1.1, cpuPeer: "piscina", job, run };
 }
 
+/** One call on one thread, beside the cheaper of piscina and tinypool. */
+function firstResult(job: Work["job"] & {}, input: unknown): Work {
+  return {
+    ...realJob(job, 1, () => input),
+    atOnce: 1,
+    threads: 1,
+    targetRatioMax: 1.2,
+    cpuPeer: "piscina or tinypool",
+  };
+}
+
 export const inlineName = "a new inline function without variables";
 
 const inline: Work = {
@@ -64,6 +77,8 @@ export const withVariable: Work = { ...inline, callCount: 2_000, run: ({ addVari
 /** Work with one call is timed from the start of its process. */
 export const works: Readonly<Record<string, Work>> = {
   "from the start of the process to the first result": { callCount: 1, atOnce: 1, targetRatioMax: 1.2, run: add },
+  "the first result of an addition, by exportOf": firstResult({ name: "add", isNamed: true }, [1, 2]),
+  "the first result of marked, by exportOf": firstResult({ name: "marked", isNamed: true }, article(0)),
   "one call at a time": { callCount: 10_000, atOnce: 1, targetRatioMax: 0.9, run: add },
   "eight calls at a time": {
     callCount: 30_000,
