@@ -136,16 +136,16 @@ export function raiseStringWarnings(all: readonly StringWarning[], raise: Warnin
     warn(`${more[0].place}, more columns of numbers or dates are read as strings: ${names}`, more);
 }
 
-/** Returns the values that decide what most of a column is. */
-export function votersOf<Value>(values: readonly Value[]): readonly Value[] {
-  const length = Math.min(values.length, votesMax);
-  return Array.from({ length }, (_, index) => values[Math.floor((index * values.length) / length)] as Value);
+/** Returns the positions of the values that decide what most of a column is. */
+export function votingPositions(valueCount: number): readonly number[] {
+  const length = Math.min(valueCount, votesMax);
+  return Array.from({ length }, (_, index) => Math.floor((index * valueCount) / length));
 }
 
 /** Words for NULL and labels of totals do not count. undefined: most values are neither numbers nor dates. */
 export function majorityOf(texts: readonly string[]): "number" | "date" | undefined {
-  const votes = votersOf(texts)
-    .map((text) => spellingOf(text.trim()))
+  const votes = votingPositions(texts.length)
+    .map((at) => spellingOf(texts[at]?.trim() ?? ""))
     .filter((vote) => vote !== "missing" && vote !== "total");
   return (["number", "date"] as const).find((kind) => 2 * votes.filter((vote) => vote === kind).length > votes.length);
 }

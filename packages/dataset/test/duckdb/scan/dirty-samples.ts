@@ -51,7 +51,7 @@ const oddValues: readonly string[] = [
 
 export interface DirtyFiles {
   readonly texts: readonly string[];
-  readonly options: Readonly<Record<string, string>>;
+  readonly options: Readonly<Record<string, string | number | boolean>>;
 }
 
 export function dirtyCsv(prng: Prng): DirtyFiles {
@@ -79,7 +79,15 @@ export function dirtyCsv(prng: Prng): DirtyFiles {
     const text = [names.map(field), ...rows].map((row) => row.join(separator)).join(lineEnd);
     return pick([...Array.from({ length: 12 }, () => ""), `Title${lineEnd}`]) + text + pick([lineEnd, lineEnd, ""]);
   };
-  const options = pick<DirtyFiles["options"]>([{}, {}, {}, { separator }, { nullValue: "NA" }, { decimal: "," }]);
+  const options = pick<DirtyFiles["options"]>([
+    {},
+    {},
+    {},
+    { separator },
+    { nullValue: "NA" },
+    { decimal: "," },
+    pick<DirtyFiles["options"]>([{ unescapedQuotes: true }, { skipLastRows: 1 }, { skipRows: 1 }]),
+  ]);
   return { texts: Array.from({ length: pick([1, 1, 3]) }, textOf), options };
 }
 

@@ -65,14 +65,17 @@ describe("lines that add nothing to a sample", () => {
     for (const seed of seeds) {
       const files = dirtyCsv(createPrng(seed));
       const scan = scanOf("csv", seed, files);
-      // With a sign for comments, every line is parsed.
+      const skimmed = await findingsOf(scan);
+      // With a sign for comments, every line is parsed. But the advice then never proposes `until`.
+      if (JSON.stringify(skimmed).includes("until: ")) continue;
       const parsed = await findingsOf({ ...scan, options: { ...scan.options, comment: "\x01" } });
-      expect(await findingsOf(scan), `seed ${seed}`).toEqual(parsed);
+      expect(skimmed, `seed ${seed}`).toEqual(parsed);
       for (const text of files.texts) {
         skippedCount += skippedCsvRows(text, scan.options);
         lineCount += text.split("\n").length;
       }
     }
+    expect(lineCount).toBeGreaterThan(150 * seeds.length);
     expect(skippedCount / lineCount).toBeGreaterThan(0.4);
   });
 

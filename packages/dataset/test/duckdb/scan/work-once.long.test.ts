@@ -18,20 +18,25 @@ function fileOf(name: string, content: string | Buffer): string {
   return path.join(directory, name);
 }
 
-describe("numbers of a large CSV file", () => {
+describe("numbers and dates of a large CSV file", () => {
   const parts = ["", "-", "+", " ", "0", "1", "9", "12345678", ".", "e", "E", "_", "x", "/", ":", "inf", "nan"];
   const part = (): string => parts[prng.nextUint32() % parts.length] ?? "";
   const texts = Array.from({ length: 4000 }, (_, index) => Array.from({ length: 1 + (index % 5) }, part).join(""));
-  const csv = (pad: string): string =>
-    `a,b,pad\n${`1,1.5,${"p".repeat(200)}\n`.repeat(2700)}${texts.map((text) => `${text},${text},${pad}\n`).join("")}`;
+  const dayOf = (index: number): string =>
+    "2024-02-29".slice(0, index % 11) + part() + "2024-02-29".slice(1 + (index % 11));
+  const lines = texts.map((text, index) => `${text},${text},${dayOf(index)}`);
+  const csv = (pad: string): string => {
+    const rows = lines.map((line) => `${line},${pad}\n`);
+    return `a,b,c,pad\n${`1,1.5,2024-01-01,${"p".repeat(200)}\n`.repeat(2700)}${rows.join("")}`;
+  };
   const small = fileOf("small.csv", csv("p"));
   const large = fileOf("large.csv", csv("p".repeat(castOnceBytesMin / texts.length)));
 
-  it.each([{}, { types: { a: t.long.nullable(), b: t.double.nullable() } }])(
-    "are those of a small one with %j",
+  it.each([{}, { types: { a: t.long.nullable(), b: t.double.nullable(), c: t.date.nullable() } }])(
+    "are those of a small one, inferred or declared (%#)",
     async (options) => {
       const read = (file: string): DataFrame =>
-        tutti.read.csv(file, { ...options, mode: "permissive", skipLastRows: 0 }).select("a", "b");
+        tutti.read.csv(file, { ...options, mode: "permissive", skipLastRows: 0 }).drop("pad");
       expect(await read(large).collect()).toEqual(await read(small).collect());
     },
   );

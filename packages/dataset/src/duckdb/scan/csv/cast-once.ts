@@ -1,5 +1,5 @@
-// The engine shares nothing below a CASE, and copies the values of each branch. So large files cast their numbers in a column of their own.
-import type { DataType } from "../../../plan/data-type.ts";
+// The engine shares nothing below a CASE, and copies the values of each branch. So large files cast each value in a column of their own.
+import type { DataType, TypeKind } from "../../../plan/data-type.ts";
 import { sqlType } from "../../../plan/functions/sql-type.ts";
 import type { FoundColumn } from "../scan-format.ts";
 
@@ -13,18 +13,22 @@ export interface EarlyCast {
   readonly valueOr: (exact: string) => string;
 }
 
-/** undefined: the column has no numbers in the engine's spelling. */
+/** Conditions under which a string has one of the usual spellings of `text-codec.ts`, if the engine's cast has a value. */
+const isUsual: Partial<Record<TypeKind, (text: string, value: string) => string>> = {
+  long: (text, value) => `${value}::VARCHAR = ${text}`,
+  double: (text) =>
+    `(${text} BETWEEN '1' AND ':' OR ${text} BETWEEN '-1' AND '0/' OR ${text} BETWEEN '-0.' AND '-0/') AND strlen(${text}) <= 16 AND NOT contains(${text}, '_')`,
+  date: (text) => `strlen(${text}) = 10 AND ${text} BETWEEN '0' AND ':'`,
+};
+
+/** undefined: the column has another type, or options change its spelling. */
 export function castOnce({ sql, format }: FoundColumn, type: DataType): EarlyCast | undefined {
-  const isPlain = format?.decimal === "." && format.thousands === "" && (format.symbols ?? []).length === 0;
-  if (!isPlain || !/^v\d+$/.test(sql) || (type.kind !== "long" && type.kind !== "double")) return undefined;
   const name = `tutti_${type.kind}_${sql}`;
-  // These are among the usual spellings of `text-codec.ts`.
-  const isUsual =
-    type.kind === "long"
-      ? `${name}::VARCHAR = ${sql}`
-      : `${name} IS NOT NULL AND (${sql} BETWEEN '1' AND ':' OR ${sql} BETWEEN '-1' AND '0/' OR ${sql} BETWEEN '-0.' AND '-0/') AND strlen(${sql}) <= 16 AND NOT contains(${sql}, '_')`;
+  const condition = isUsual[type.kind]?.(sql, name);
+  const isPlain = format?.decimal === "." && format.thousands === "" && (format.symbols ?? format.date) === undefined;
+  if (condition === undefined || !isPlain || !/^v\d+$/.test(sql)) return undefined;
   return {
     item: `TRY_CAST(${sql} AS ${sqlType(type)}) AS ${name}`,
-    valueOr: (exact) => `CASE WHEN ${isUsual} THEN ${name} ELSE ${exact} END`,
+    valueOr: (exact) => `CASE WHEN ${name} IS NOT NULL AND ${condition} THEN ${name} ELSE ${exact} END`,
   };
 }

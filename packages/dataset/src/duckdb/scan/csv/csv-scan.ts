@@ -10,7 +10,7 @@ import { typeOfTexts } from "../../../formats/csv/guess-type.ts";
 import { isValue } from "../../../formats/csv/plain-lines.ts";
 import { lineOfRow, type RowSyntax } from "../../../formats/text/line-of-row.ts";
 import { warnOfLayout } from "../../../formats/text/odd-rows.ts";
-import { findStringWarnings, majorityOf, votersOf } from "../../../formats/text/string-columns.ts";
+import { findStringWarnings, majorityOf, votingPositions } from "../../../formats/text/string-columns.ts";
 import { groupedByPoints, hasDecimalCommas } from "../../../formats/text/text-hints.ts";
 import { csvChecks } from "./csv-checks.ts";
 import { lookAtCsv, type CsvFile } from "./csv-file.ts";
@@ -260,18 +260,20 @@ function typesOf(scan: ScanNode, files: readonly CsvFile[], names: readonly stri
 /** Returns the values of a string column if most of them are numbers or dates. Empty: they are not. */
 function suspectsOf(scan: ScanNode, files: readonly CsvFile[], name: string): readonly string[] {
   const nullValues = nullValuesOf(scan);
-  const rows: CsvRecord[] = [];
-  const indexes: number[] = [];
-  for (const { form } of files) {
+  const filled = files.map(({ form, parsed }) => {
     const index = form.names.indexOf(name);
-    for (const row of index < 0 ? [] : form.rows) {
-      if (!(row.plain?.hasValue(row.start, index) ?? isValue(row.values[index], nullValues))) continue;
-      rows.push(row);
-      indexes.push(index);
-    }
-  }
-  const columns = votersOf(indexes);
-  const votes = votersOf(rows).map(({ values }, at) => values[columns[at] ?? 0] ?? "");
+    const hasValue = (row: CsvRecord): boolean =>
+      index >= 0 && (row.plain?.hasValue(row.start, index) ?? isValue(row.values[index], nullValues));
+    // A plain row lacks a value only if a parsed one does.
+    return { index, rows: parsed.every(hasValue) ? form.rows : form.rows.filter(hasValue) };
+  });
+  const positions = votingPositions(filled.reduce((sum, { rows }) => sum + rows.length, 0));
+  let before = 0;
+  const votes = filled.flatMap(({ index, rows }) => {
+    const own = positions.map((position) => position - before).filter((at) => at >= 0 && at < rows.length);
+    before += rows.length;
+    return own.map((at) => rows[at]?.values[index] ?? "");
+  });
   return majorityOf(votes) === undefined ? [] : sampleOf(scan, files, name);
 }
 
