@@ -105,9 +105,9 @@ export function mayHaveOddRows(names: Cells, rows: readonly TableRow[], hasEnd: 
     usual.some(
       (text, at) =>
         /^\W{0,2}\d[^a-z]*$/.test(text ?? "") &&
-        // Spares numbers the large class of letters.
+        // Spares numbers the large class of letters, which a literal would build when this file is compiled.
         /^[^\d-]/.test(values[at] ?? "") &&
-        /^[^\d-]*\p{L}|^%/u.test(values[at] ?? "") &&
+        new RegExp(String.raw`^[^\d-]*\p{L}|^%`, "u").test(values[at] ?? "") &&
         spellingOf(values[at] ?? "") !== "missing" &&
         !/^[A-Z]*\W*\d/.test(values[at] ?? ""),
     );
