@@ -1,5 +1,5 @@
 import { broadcast } from "@tutti/runtime";
-import { randomUuid } from "@tutti/stdx";
+import { randomUuid } from "@tutti/stdx/files";
 import { checkFunction, checkPartitionCount } from "./base/check-argument.ts";
 import { routeWarnings } from "./base/context-warnings.ts";
 import { DatasetError } from "./base/dataset-error.ts";

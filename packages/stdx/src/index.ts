@@ -24,7 +24,6 @@ export { checkNumber, kinds, problemsOfNumbers, type NumberKind } from "./number
 export { offAbort, onAbort } from "./on-abort.ts";
 export { createPrng, mixSeed, type Prng } from "./prng.ts";
 export { processClock, type ProcessClock } from "./process-clock.ts";
-export { randomHex, randomUuid } from "./random-hex.ts";
 export { prometheusMetric, type MetricSample } from "./prometheus-metric.ts";
 export { raceAbort } from "./race-abort.ts";
 export { hideCredentials } from "./hide-credentials.ts";

@@ -1,4 +1,4 @@
-import { randomUuid } from "@tutti/stdx";
+import { randomUuid } from "@tutti/stdx/files";
 import { CoordError } from "../coord-error.ts";
 import { childPath, nameOf, parentOf } from "../core/zookeeper-path.ts";
 import type { Created, CreateOptions, Data, Session } from "./session.ts";

@@ -2,7 +2,7 @@ import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers";
 import { boundNameOf, connectToOwner, type LifeSocket, openLifeSocket, socketRealmOf } from "@tutti/link/sockets";
-import { randomHex } from "@tutti/stdx";
+import { randomHex } from "@tutti/stdx/files";
 
 /**
  * A thread that shows by a socket in a folder that it lives. Its id is the password of its sessions, so the stored sessions name

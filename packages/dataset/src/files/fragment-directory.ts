@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, rm, statfs } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { claimDirectory, removeDeadDirectories } from "@tutti/link/owned-directory";
-import { randomUuid } from "@tutti/stdx";
+import { randomUuid } from "@tutti/stdx/files";
 import { DatasetError } from "../base/dataset-error.ts";
 
 const prefix = "tutti-fragment-";

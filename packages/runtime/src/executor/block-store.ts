@@ -1,6 +1,6 @@
 import { existsSync, rmSync } from "node:fs";
 import path from "node:path";
-import { randomUuid } from "@tutti/stdx";
+import { randomUuid } from "@tutti/stdx/files";
 import type { KeepPlace } from "../core/job.ts";
 import { scratchPathOf, type AttemptPlace } from "./attempt-blocks.ts";
 import { giveUp, sharedCounter } from "./memory-budget.ts";

@@ -1,4 +1,5 @@
 // Operations on local files. They need Node.js.
 export { BlockingBudget } from "./blocking-budget.ts";
+export { randomHex, randomUuid } from "./random-hex.ts";
 export { makeDirectoryDurably, syncDirectory, syncDirectorySync } from "./sync-directory.ts";
 export { removeWithRetry, renameWithRetry } from "./retry-while-busy.ts";

@@ -1,4 +1,4 @@
-import { randomUuid } from "@tutti/stdx";
+import { randomUuid } from "@tutti/stdx/files";
 import { contextClosed } from "../../base/aborted.ts";
 import type { QueryScope } from "../../base/query-scope.ts";
 import { sqlName } from "../../plan/functions/sql-type.ts";

@@ -1,4 +1,5 @@
-import { randomUuid, warnLate } from "@tutti/stdx";
+import { warnLate } from "@tutti/stdx";
+import { randomUuid } from "@tutti/stdx/files";
 import { importModules } from "../closure/import-modules.ts";
 import type { Logger } from "../../logger.ts";
 import { setVariables, type ThreadState, type Variables } from "./state-options.ts";

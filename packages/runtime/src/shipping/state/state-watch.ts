@@ -1,5 +1,5 @@
 import { pathToFileURL } from "node:url";
-import { randomUuid } from "@tutti/stdx";
+import { randomUuid } from "@tutti/stdx/files";
 import type { ClosureGraph, GraphNode } from "../closure/graph.ts";
 import { loadedFiles } from "../project/loaded-files.ts";
 import { moduleFileOf } from "../project/module-file-of.ts";
