@@ -42,7 +42,7 @@ const wider: Readonly<Record<string, TextKind>> = {
 };
 
 export interface GuessFormat extends TextFormat {
-  /** True if an impossible time of day, or a point after decimal commas, keeps the type, because the reader makes it NULL. */
+  /** True if an impossible time of day keeps the type, because the reader makes it NULL. */
   readonly isTolerant?: boolean;
 }
 
@@ -84,7 +84,6 @@ export function createTypeGuess(format: GuessFormat): TypeGuess {
     dates.push([hasZone(format.timestamp) ? "timestamp" : "timestampNtz", expressionOf(format.timestamp)]);
   const isMoment = (text: string): boolean =>
     startsWithDate(text) && (text.length === 10 || format.isTolerant === true || !impossibleClock.test(text));
-  const takesPoints = format.decimal === "." || format.isTolerant === true;
   let found: TextKind | undefined;
   let last: RegExp | undefined;
   let lastKind: TextKind | undefined;
@@ -92,27 +91,22 @@ export function createTypeGuess(format: GuessFormat): TypeGuess {
     // Spaces around a number or a day mean nothing.
     const text = spaced.trim();
     const number = plainNumber(text, format);
-    const ofOption = dates.find(([, one]) => one.test(text));
     const [kind = "string", pattern] =
-      ofOption ??
+      dates.find(([, one]) => one.test(text)) ??
       kinds.find(([name, one]) => one.test(name === "date" || name.startsWith("timestamp") ? text : number)) ??
       [];
     last = pattern;
     if (kind === "wideLong" && !fitsLong(BigInt(number))) return "string";
     if (kind === "date" || kind === "timestamp" || kind === "timestampNtz") {
-      // An impossible date in the form of a pattern is a malformed value.
-      return ofOption !== undefined || (dates.length > 0 && format.isTolerant === true) || isMoment(text)
-        ? kind
-        : "string";
+      // Beside a pattern, an impossible date is a malformed value.
+      return dates.length > 0 || isMoment(text) ? kind : "string";
     }
     return kind;
   };
   return {
     add(text) {
-      // Most texts look like the one before.
-      if (found === "string") return;
-      if ((found === "long" || found === "double") && last?.test(takesPoints ? text : plainNumber(text, format)))
-        return;
+      // Most texts look like the one before. So a point after decimal commas keeps the type, and is a malformed value.
+      if (found === "string" || ((found === "long" || found === "double") && last?.test(text) === true)) return;
       if (
         found === lastKind &&
         dates.length === 0 &&

@@ -63,8 +63,8 @@ test("the reader parses every sampled value as the type that inference has chose
   const prng = createPrng(1);
   const pick = <T>(choices: readonly T[]): T => choices[prng.nextBelow(choices.length)] as T;
   const kinds = [
-    ["7", "1,5", "1.0767", "1.200", "1.200,50", "1,200.50", " 12 ", "1e-05", "NaN"],
-    ["31.01.2024", "2024-01-30", "2024-02-30", "31.01.2024 10:00", "2024-01-30 08:00", "2024-01-30T08:00:00Z"],
+    ["7", "1,5", "1.200,50", "1,200.50", " 12 ", "1e-05", "NaN"],
+    ["31.01.2024", "2024-01-30", "31.01.2024 10:00", "2024-01-30 08:00", "2024-01-30T08:00:00Z"],
   ];
   for (let round = 0; round < 12; round += 1) {
     const options = {
@@ -74,13 +74,25 @@ test("the reader parses every sampled value as the type that inference has chose
     };
     const columns = Array.from({ length: pick([20, 60]) }, (_, at) => [
       `c${at}`,
-      pick(kinds[at % 2] ?? []),
+      // After decimal commas, a point is a malformed value.
+      pick([...(kinds[at % 2] ?? []), "1.0767", "1.200"]),
       pick(kinds[at % 2] ?? []),
     ]);
     const text = [0, 1, 2].map((row) => columns.map((column) => column[row]).join(";")).join("\n");
     const { result } = await collectWarnings(() => csv(text, options).collect());
     expect(result.flatMap((row) => Object.values(row))).not.toContain(null);
   }
+});
+
+test.each([
+  ["1,5", "1.0767", { decimal: "," }, 1.5],
+  ["1,5", "1.200", { decimal: "," }, 1.5],
+  ["1.200,5", "1.07", { decimal: ",", thousands: "." }, 1200.5],
+  ["2024-01-31", "0000-00-00", { timestampFormat: "d.M.yyyy H:mm" }, new Date("2024-01-31")],
+])("after %j, the value %j is malformed, and a query can drop its row", async (first, second, options, value) => {
+  const frame = csv(`k;v\na;${first}\nb;${second}\n`, options);
+  expect(await frame.where("k = 'a'").collect()).toEqual([{ k: "a", v: value }]);
+  await expect(frame.collect()).rejects.toMatchObject({ code: "invalid-cast" });
 });
 
 test("an impossible date stays a malformed value in a column of dates", async () => {
