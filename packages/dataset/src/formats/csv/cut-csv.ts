@@ -1,5 +1,4 @@
 // Rewrites a CSV file so that it has only its table. The other lines become blank, so that all lines keep their numbers.
-import { isUtf8 } from "node:buffer";
 import type { ScanNode } from "../../plan/plan-node.ts";
 import { isFilled } from "../text/odd-rows.ts";
 import type { Step } from "../text/repair-records.ts";
@@ -102,9 +101,6 @@ export function createCutStep(cut: CsvCut): Step {
     const head = hasHead ? "" : Buffer.from(cut.head).toString("latin1");
     hasHead = true;
     const { output, end } = cutBody({ ...source, text: source.text.slice(start) });
-    // The copy would replace invalid bytes without a word.
-    if (cut.syntax.tolerance === undefined && !isUtf8(Buffer.from(output, "latin1")))
-      throw new Error("a row is not valid UTF-8; pass the option encoding, which tutti-sql --reader proposes");
     return { output: head + output, end: start + end };
   };
 }

@@ -177,9 +177,16 @@ function bestOf(tables: readonly Table[]): readonly [best: Table, rival?: Table]
     const texts = records.flatMap(({ values }) => values).filter((text = "") => /\d,\d/.test(text));
     return texts.length > 0 && texts.every((text = "") => spellingOf(text.trim()) === "number");
   };
-  if (best.separator === "," && isText(rival) && (best.width === rival.width || hasNumbers(rival)))
-    return isQuotedWell(best) ? [rival, best] : [rival];
+  const isMisread = best.width === rival.width ? !hasOnlyLists(best, rival.separator) : hasNumbers(rival);
+  if (best.separator === "," && isText(rival) && isMisread) return isQuotedWell(best) ? [rival, best] : [rival];
   return rival.separator === "," && isText(best) ? [best] : [best, rival];
+}
+
+/** True if a separator only parts lists of numbers or lists of words in the values of a table, as in `1,10;20`. */
+function hasOnlyLists({ records }: Table, separator: string): boolean {
+  const isList = (text: string = ""): boolean =>
+    new Set(text.split(separator).map((item) => spellingOf(item.trim()) === "number")).size === 1;
+  return records.every(({ values, isMisquoted }) => !isMisquoted && values.every(isList));
 }
 
 /** True if each comma stands between digits or before a space. */

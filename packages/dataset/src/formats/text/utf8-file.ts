@@ -2,7 +2,7 @@ import { escapeRegExp } from "../../base/escape-reg-exp.ts";
 import { plainName } from "../../files/location.ts";
 import { openWriter, opener } from "../../files/read-file.ts";
 import { completeLinesOf, contentOf } from "../compression/decompressed.ts";
-import type { CsvSyntax } from "../csv/csv-records.ts";
+import { syntaxOfBytes, type CsvSyntax } from "../csv/csv-records.ts";
 import { extractRows } from "../json/extract-rows.ts";
 import type { CsvCut } from "../csv/cut-csv.ts";
 import { createRowQuoter, type JsonRows } from "../json/quote-numbers.ts";
@@ -43,7 +43,7 @@ export async function writeUtf8(
   target: string,
   options: Utf8Options & { readonly signal: AbortSignal | undefined },
 ): Promise<Damage> {
-  const { encoding, repair, rowsAt, signal } = options;
+  const { encoding, cut, repair, rowsAt, signal } = options;
   const damage = { rowCount: 0, firstLine: 0, lineEnds: 0 };
   const onMalformed = (line: number, lineEnds: number): void => {
     damage.lineEnds += lineEnds;
@@ -55,21 +55,24 @@ export async function writeUtf8(
     encoding,
   );
   const table =
-    options.cut === undefined
-      ? whole
-      : rewriteRecords(whole, (await import("../csv/cut-csv.ts")).createCutStep(options.cut));
+    cut === undefined ? whole : rewriteRecords(whole, (await import("../csv/cut-csv.ts")).createCutStep(cut));
   const content = rowsAt === undefined ? table : extractRows(whole, { file: plainName(source), rowsAt });
   // Decoding would hide invalid UTF-8 from the engine.
-  const keepsBytes = rowsAt !== undefined && options.quotesNumbers === undefined;
+  const isStrictCut = cut !== undefined && cut.syntax.tolerance === undefined;
+  const keepsBytes = isStrictCut || (rowsAt !== undefined && options.quotesNumbers === undefined);
   const decoder = createDecoder("utf-8");
-  const clean = cleanerOf(options);
+  const clean = cleanerOf(isStrictCut ? { ...options, lineEndsOutside: syntaxOfBytes(cut.syntax) } : options);
+  const convert = (chunk: Buffer, isLast: boolean): Buffer | string =>
+    keepsBytes
+      ? Buffer.from(clean(chunk.toString("latin1"), isLast), "latin1")
+      : clean(decoder.decode(chunk, isLast), isLast);
   const writer = await openWriter(target);
   try {
     for await (const chunk of repair === undefined ? content : repairRecords(content, repair, onMalformed)) {
       signal?.throwIfAborted();
-      await writer.append(keepsBytes ? chunk : clean(decoder.decode(chunk, false), false));
+      await writer.append(convert(chunk, false));
     }
-    await writer.append(clean(decoder.decode(new Uint8Array(), true), true));
+    await writer.append(convert(Buffer.alloc(0), true));
   } finally {
     await writer.close();
   }

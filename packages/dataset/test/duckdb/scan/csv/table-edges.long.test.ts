@@ -126,6 +126,23 @@ test.each([
   expect(Object.values(result[0] ?? {}).join("|")).toBe(row);
 });
 
+test.each([
+  ["1,10;20\n2,30;40\n", "1|10;20"],
+  ["1,10|20\n2,30|40\n", "1|10|20"],
+  ["Smith, red;blue\nJones, red;green\n", "Smith| red;blue"],
+])("the comma of %j wins if the other separator only parts lists, with a warning", async (text, row) => {
+  const { rows, said } = await read(text, { header: false });
+  expect(rows[0]).toBe(row);
+  expect(said).toContain("two separators");
+});
+
+test("a quote in a comment does not make a query fail for invalid bytes that it does not read", async () => {
+  const text = `# the "long" list\nid,city\n${`1,${"x".repeat(500)}\n`.repeat(10_000)}2,Z\xfcrich\n`;
+  const frame = tutti.read.csv(Buffer.from(text, "latin1"), { comment: "#" });
+  expect(await frame.select("id").distinct().orderBy("id").collect()).toEqual([{ id: 1n }, { id: 2n }]);
+  await expect(frame.collect()).rejects.toThrow(/line 10003\nthe row is not valid UTF-8/);
+});
+
 test("a line of spaces is no reason to drop the rows below it", async () => {
   const { rows } = await read("name,city,note\nAl,Graz,x\nBo,Linz,y\nCy,Wels,z\n  \nDi,,\n");
   expect(rows).toHaveLength(4);
