@@ -37,7 +37,12 @@ async function statusOf(url: string, options: LookOptions): Promise<FileStatus |
     keepsCoding || !needsDecoding(url, one.headers) ? sizeIn(one) : Number.NaN;
   let attemptCount = 0;
   const call = () => ((attemptCount += 1) === 1 ? { method: "HEAD" } : { headers: { range: "bytes=0-0" } });
-  const review = ({ status }: HttpAnswer) => (attemptCount === 1 && !isTransient(status) ? "at once" : undefined);
+  let isMissingForHead = false;
+  const review = ({ status }: HttpAnswer) => {
+    if (attemptCount > 1) return undefined;
+    isMissingForHead = isMissing(status);
+    return isTransient(status) ? undefined : "at once";
+  };
   let response = await askWeb(url, { signal, call, review });
   // Some servers state the size 0 for HEAD, because that response has no body.
   if (attemptCount === 1 && response.status < 300 && !(sizeOf(response) > 0)) {
@@ -53,6 +58,11 @@ async function statusOf(url: string, options: LookOptions): Promise<FileStatus |
   }
   const { status, headers, body } = response;
   if (isMissing(status)) return undefined;
+  // The server of a single-page application responds to each GET with its page.
+  if (isMissingForHead && /^text\/html/i.test(headers["content-type"] ?? "")) {
+    body.destroy();
+    return undefined;
+  }
   // An empty file has no first byte.
   if (status === 416) return (await download(url, options)).status;
   const bytes = sizeOf(response);

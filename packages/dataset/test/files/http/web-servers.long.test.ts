@@ -129,6 +129,12 @@ test("a file is read if the server responds with 404 only to HEAD", async () => 
   expect(await tutti.textFile(`${url}/a.txt`).count()).toBe(2);
 });
 
+test("a file is missing if HEAD says so, and GET falls back to the page of an application", async () => {
+  const page = chunked(Buffer.from("<!doctype html>\n"), { "content-type": "text/html; charset=utf-8" });
+  const url = await serve(unless(isHead, status(404), page));
+  await expect(tutti.textFile(`${url}/a.txt`).count()).rejects.toMatchObject({ code: "not-found" });
+});
+
 test("binaryFiles returns the bytes with their coding", async () => {
   const content = gzipSync("rows");
   const url = `${await serve(ranges(content, coded("gzip")))}/a.tgz`;
