@@ -61,13 +61,17 @@ export function encodeRows(rows: readonly unknown[]): Uint8Array {
   });
 }
 
-/** Encodes one value as a block of one row. Columns would split an object that the value holds twice, so such a value is serialized. */
+/**
+ * Encodes one value as a block of one row. Columns would split an object that the value holds twice, so such a value is serialized.
+ * But only columns take a proxy.
+ */
 export function encodeValue(value: unknown): Uint8Array {
   let hasRepeats = false;
-  walkValue(value, () => !hasRepeats, { onRepeat: () => (hasRepeats = true) });
+  let hasProxy = false;
+  walkValue(value, (_, kind) => !(hasProxy ||= kind === "proxy"), { onRepeat: () => (hasRepeats = true) });
   return withWriter((writer) => {
     writer.u32(1);
-    if (hasRepeats) writeSerialized(writer, [value]);
+    if (hasRepeats && !hasProxy) writeSerialized(writer, [value]);
     else writeColumn(writer, [value], 0);
     return new Uint8Array(writer.bytes());
   });

@@ -93,3 +93,10 @@ test("a thread decodes a broadcast once, for all tasks and jobs", async () => {
   expect((await executor.run(mapping(fn))).partitions.flat()).toEqual([1, 2, 3, 4]);
   await executor.close();
 });
+
+test("a broadcast takes a proxy, also beside an object that it holds twice", async () => {
+  const unit = { name: "kg" };
+  const settings = broadcast({ limits: new Proxy({ weight: 5 }, {}), input: unit, output: unit });
+  await using executor = createThreadExecutor({ threadsMax: 1 });
+  expect(await executor.submit(() => settings.value.limits.weight)).toBe(5);
+});
