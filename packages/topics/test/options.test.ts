@@ -177,3 +177,10 @@ test("an array or a Date for a topic of strings is stored as a string, with a wa
   expect(warnings).toEqual([expect.stringContaining("joined with commas"), expect.stringContaining("toISOString")]);
   expect((await topic.read().next()).value).toMatchObject({ value: "1,2" });
 });
+
+test("a server checks cleanEveryMs only if it opens the topics, and takes any whole number of partitions", async () => {
+  await expect(startKafkaServer({ port: 0, cleanEveryMs: 0 })).rejects.toMatchObject({ code: "invalid-options" });
+  await using topics = await openTopics();
+  await using server = await startKafkaServer({ port: 0, topics, cleanEveryMs: 0, partitionsOfNewTopics: 1e20 });
+  expect(server.port).toBeGreaterThan(0);
+});

@@ -1,5 +1,5 @@
 import type { Clock } from "@tutti/consensus";
-import { warnLate } from "@tutti/stdx";
+import { checkNumber, kinds, warnLate } from "@tutti/stdx";
 import type { Broker } from "../broker/broker.ts";
 import { openBroker } from "../broker/open-broker.ts";
 import { createMemoryStore } from "../log/memory-store.ts";
@@ -7,7 +7,7 @@ import { idleClock } from "../node/idle-clock.ts";
 import type { LogStore } from "../ports/log-files.ts";
 import { TopicsError } from "../topics-error.ts";
 import { describeTopic, localBackend } from "./local-backend.ts";
-import { checkTopicsOptions, orNone } from "./option-checks.ts";
+import { checkTopicsOptions, invalidOptions, orNone } from "./option-checks.ts";
 import { resolveLogger } from "./resolve-logger.ts";
 import type { Topics, TopicsOptions } from "./topics.ts";
 import { createTopicsApi } from "./topics-api.ts";
@@ -53,7 +53,8 @@ export async function openTopics(options: TopicsOptions = {}): Promise<Topics> {
 
 /** Opens topics for a caller that has checked the names of the options. */
 export async function openCheckedTopics(options: TopicsOptions): Promise<Topics> {
-  const { directory, durability = "process" } = options;
+  const { directory, durability = "process", cleanEveryMs = cleanEveryMsDefault } = options;
+  checkNumber("cleanEveryMs", cleanEveryMs, kinds.lenient(kinds.number(1)), invalidOptions);
   if (durability !== "process" && durability !== "disk") {
     throw new TopicsError(
       "invalid-options",

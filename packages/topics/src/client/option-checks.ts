@@ -48,7 +48,8 @@ export const topicsOptionNames: OptionNames<TopicsOptions> = {
   directory: true,
   durability: true,
   diskReserveBytes: kinds.orNull(kinds.count()),
-  cleanEveryMs: kinds.lenient(kinds.number(1)),
+  // `openCheckedTopics` checks it, because a server ignores it if it gets open topics.
+  cleanEveryMs: true,
   onWarning: true,
   logger: true,
 };

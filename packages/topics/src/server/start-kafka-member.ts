@@ -93,7 +93,7 @@ const optionNames: OptionNames<KafkaMemberOptions> = {
   silenceMs: timeLimit,
   joinTimeoutMs: timeLimit,
   diskStallMs: timeLimit,
-  partitionsOfNewTopics: kinds.count(),
+  partitionsOfNewTopics: kinds.count(0, Infinity),
   cleanEveryMs: true,
   onWarning: true,
   onLinkProblem: true,

@@ -67,14 +67,12 @@ export const serverOptionNames: OptionNames<KafkaServerOptions> = {
   ...topicsOptionNames,
   ...securityOptionNames,
   metrics: true,
-  // `openTopics` checks it, unless `topics` makes it irrelevant.
-  cleanEveryMs: true,
   fetchMemoryBytes: kinds.orNull(kinds.count(1)),
   topics: true,
   port: kinds.port,
   host: true,
   advertisedAddress: true,
-  partitionsOfNewTopics: kinds.count(),
+  partitionsOfNewTopics: kinds.count(0, Infinity),
 };
 const optionRules: OptionRules<KafkaServerOptions> = {
   toError: invalidOptions,
