@@ -4,8 +4,10 @@
 const tagBits = 16n;
 const tag = 0xa5c3n;
 
-/** Automatic sequences follow this one. Most then stay small integers for the engine. */
+/** Automatic sequences follow this one. They then stay small integers for the engine. */
 export const automaticSequenceStart: number = 2 ** 30;
+/** The last one, after which a replica takes another client id. Times in seconds or milliseconds lie above it. */
+export const automaticSequenceMax: number = 2 ** 30 + 2 ** 28;
 
 /** Returns the nearest automatic client id that is not below `id`. */
 export function automaticClient(id: bigint): bigint {
@@ -17,7 +19,6 @@ export function isAutomaticClient(client: bigint): boolean {
   return BigInt.asUintN(Number(tagBits), client) === tag;
 }
 
-/** Timestamps in milliseconds lie above the range. */
 export function isAutomaticSequence(sequence: number): boolean {
-  return sequence > automaticSequenceStart && sequence < 2 ** 40;
+  return sequence > automaticSequenceStart && sequence <= automaticSequenceMax;
 }

@@ -10,7 +10,7 @@ import { openReadsMax } from "../core/zab/open-reads.ts";
 import type { Zxid } from "../core/zxid.ts";
 import { pooledCopy } from "../wire/pooled-copy.ts";
 import type { Answer } from "./answer-table.ts";
-import { automaticClient, automaticSequenceStart } from "./automatic-requests.ts";
+import { automaticClient, automaticSequenceMax, automaticSequenceStart } from "./automatic-requests.ts";
 import { checkCallOptions, checkRequest } from "./call-options.ts";
 import type { AsyncMachine } from "./machine.ts";
 import type { MachineRunner } from "./machine-runner.ts";
@@ -151,6 +151,10 @@ export class OpenCalls {
   }
 
   #nextRequest(): RequestId {
+    if (this.#sequence === automaticSequenceMax) {
+      this.#client = automaticClient(this.#parts.settings.clock.drawName());
+      this.#sequence = automaticSequenceStart;
+    }
     const client = this.#parts.runner.table.unexpired(this.#client);
     if (client !== this.#client) this.#client = automaticClient(client);
     return { client: this.#client, sequence: (this.#sequence += 1) };

@@ -74,7 +74,9 @@ export function createTypedWorkload<State extends object, Own extends Commands<S
       return encodeCall(name, args);
     },
     digest: (companion) => {
-      const { machine } = companion as TypedCompanion;
+      // A wrapper hides the state, but the replicas still compare the outcomes of their calls.
+      if (!(companion instanceof TypedCompanion)) return "";
+      const { machine } = companion;
       // Before the first call, each version has its own initial state.
       return machine.initialChecksum === null ? `${machine.facts.version} ${checksumOf(machine.encodeState())}` : "";
     },

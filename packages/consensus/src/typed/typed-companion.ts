@@ -83,8 +83,10 @@ export class TypedCompanion implements Machine, Companion {
 
   get codes(): MemberCodes {
     if (this.#codes !== undefined) return this.#codes;
-    const host = this.host;
+    const host = this.#host;
     const { greeting } = this;
+    // The machine of a typed workload has no host if a program wraps it, or gives it to `openReplica`.
+    if (host === undefined) return new MemberCodes(greeting, [], new Map());
     const codes = new Map(host.greetings() as ReadonlyMap<NodeId, MemberCode>).set(host.status().id, greeting);
     return (this.#codes = new MemberCodes(greeting, [...membersOf(host.config())], codes));
   }
@@ -259,6 +261,7 @@ export class TypedCompanion implements Machine, Companion {
 
   /** Lets the event loop run between the chunks of a large state. */
   async *#inTurns(chunks: Iterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+    const clock = this.#host?.clock;
     let encodingMs = 0;
     let startMs = this.nowMs();
     let bytes = 0;
@@ -266,7 +269,7 @@ export class TypedCompanion implements Machine, Companion {
       encodingMs += this.nowMs() - startMs;
       yield chunk;
       bytes += chunk.length;
-      if (bytes > 64 * 1024) await new Promise<void>((resolve) => this.host.clock.soon(resolve));
+      if (clock !== undefined && bytes > 64 * 1024) await new Promise<void>((resolve) => clock.soon(resolve));
       startMs = this.nowMs();
     }
     this.#encodingMs = encodingMs;

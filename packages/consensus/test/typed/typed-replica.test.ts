@@ -6,6 +6,7 @@ import {
   createMemoryNetwork,
   defineMachine,
   type Disk,
+  type Machine,
   type MachineDefinition,
   openTypedReplica,
   paxos,
@@ -184,6 +185,31 @@ test("the simulator accepts a deterministic machine, and checks its invariant", 
   };
   expect(await run(1_000_000n)).toBeUndefined();
   expect(await run(3n)).toContain("range");
+});
+
+test("the machine of a typed workload can be wrapped", async () => {
+  const plain = createTypedWorkload(bank, { call: (chance) => ["add", String(chance.nextBelow(3))] });
+  const machine = (id: number): Machine => {
+    const inner = plain.machine(id);
+    return {
+      prepare: (request, context) => inner.prepare?.(request, context) ?? { txn: request },
+      apply: (position, txn) => inner.apply(position, txn),
+      snapshot: () => inner.snapshot?.() ?? [],
+      restore: (chunks) => inner.restore?.(chunks),
+    };
+  };
+  const { violation, commits } = await simulateStack({ seed: 2, workload: { ...plain, machine }, durationMs: 1000 });
+  expect(violation).toBeUndefined();
+  expect(commits).toBeGreaterThan(10);
+});
+
+test("a request whose sequence is a time in seconds keeps its result, whatever its client is", async () => {
+  const machine = defineMachine({ initial: {}, commands: { fill: (_, length: number) => "x".repeat(length) } });
+  await using replica = await openAlone(machine);
+  const call = (second: number): Promise<string> =>
+    replica.withOptions({ request: { client: 0xa5c3n, sequence: 1_800_000_000 + second } }).fill(6_000_000);
+  for (const second of [0, 1, 2]) await call(second);
+  expect((await call(0)).length).toBe(6_000_000);
 });
 
 test.each([
