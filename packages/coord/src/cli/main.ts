@@ -70,6 +70,7 @@ function processIo(): CommandIo {
       if (!process.stdout.write(chunk)) await once(process.stdout, "drain");
     },
     print,
+    isTerminal: process.stdout.isTTY,
     input: process.stdin,
     signal: shutdownSignal(),
   };

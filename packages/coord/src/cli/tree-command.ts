@@ -8,6 +8,8 @@ export interface CommandIo {
   write(chunk: string | Uint8Array): Promise<void>;
   /** Prints a message that is not part of the result. */
   print(text: string): void;
+  /** True if `write` goes to a terminal. Default: false. */
+  readonly isTerminal?: boolean;
   readonly input: AsyncIterable<Uint8Array>;
   /** Aborts when the user interrupts the command. */
   readonly signal: AbortSignal;

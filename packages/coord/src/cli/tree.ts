@@ -65,15 +65,16 @@ async function readTree(session: Session, root: Branch, depthMax: number): Promi
   return !missing.has(root);
 }
 
-function branchLines({ children }: Branch, indent: string): string {
+/** Only a terminal gets the processes, because scripts parse the ends of these lines. */
+function branchLines({ children }: Branch, indent: string, isTerminal: boolean): string {
   return children
     .map((child, index) => {
       const isLast = index === children.length - 1;
       const bytes = child.dataLength === 0 ? "" : ` (${child.dataLength} bytes)`;
       const mark = `${child.isEphemeral ? " [ephemeral]" : ""}${child.isUnreadable === true ? " [not readable]" : ""}`;
-      const owner = child.pid === undefined ? "" : ` of process ${child.pid}`;
+      const owner = child.pid === undefined || !isTerminal ? "" : ` of process ${child.pid}`;
       const line = `${indent}${isLast ? "└── " : "├── "}${child.name}${mark}${bytes}${owner}\n`;
-      return line + branchLines(child, `${indent}${isLast ? "    " : "│   "}`);
+      return line + branchLines(child, `${indent}${isLast ? "    " : "│   "}`, isTerminal);
     })
     .join("");
 }
@@ -91,6 +92,6 @@ export const tree: TreeCommand = {
     const exists = await readTree(session, root, args.number("depth") ?? Number.POSITIVE_INFINITY);
     if (!exists) throw new CoordError("no-node", `${path} does not exist`, { path });
     if (root.isUnreadable === true) throw new CoordError("no-auth", `${path} is not readable; use --auth`, { path });
-    await io.write(json ? jsonLine(root) : `${path}\n${branchLines(root, "")}`);
+    await io.write(json ? jsonLine(root) : `${path}\n${branchLines(root, "", io.isTerminal === true)}`);
   },
 };

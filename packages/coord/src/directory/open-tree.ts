@@ -11,8 +11,6 @@ import { LogFile } from "./log-file.ts";
 
 const int32Max = 0x7fff_ffff;
 const reapCountMax = 10_000;
-/** A few containers stay at the start of a host, because each command would otherwise create that of its lock again. */
-const keptContainersMax = 16;
 export const reapIntervalMs = 60_000;
 
 /** The pipeline gets no ticks, so it expires nothing. Clients limit the size of their requests themselves. */
@@ -120,9 +118,7 @@ export function openTree(folder: string, callbacks: LogCallbacks): Tree {
     reap: () => pipeline.reap(reapCountMax),
     tidy() {
       log.flush();
-      const { tree } = machine;
-      const hasTtlNodes = (): boolean => [...tree.reapables].some((path) => tree.get(path)?.kind.kind === "ttl");
-      if (tree.reapables.size > keptContainersMax || hasTtlNodes()) pipeline.reap(reapCountMax);
+      pipeline.reap(reapCountMax);
       log.flush();
       log.compactIfUnused();
     },

@@ -153,3 +153,27 @@ test("a lock in a directory works under fake timers, and options without effect 
   });
   expect(warnings).toEqual([expect.stringContaining("ignores sessionTimeoutMs"), expect.stringContaining("renew")]);
 });
+
+test("the next host removes the empty container of a lock", async () => {
+  const directory = newDirectory();
+  const first = await join(directory);
+  await createLock(first, "/lock").hold(async () => undefined);
+  await first.close();
+  expect(await (await join(directory)).exists("/lock")).toBeUndefined();
+});
+
+test("tree names the process of an ephemeral node only in a terminal and in JSON", async () => {
+  const directory = newDirectory();
+  await (await join(directory)).create("/held", "", { mode: "ephemeral" });
+  const run = async (isTerminal: boolean, ...flags: string[]): Promise<string> => {
+    let output = "";
+    const print = (chunk: unknown): void => void (output += String(chunk));
+    const write = async (chunk: unknown): Promise<void> => print(chunk);
+    const io = { write, print, isTerminal, input: process.stdin, signal: new AbortController().signal };
+    await runTreeCommand("tree", ["/", "--directory", directory, ...flags], io);
+    return output;
+  };
+  expect(await run(false)).toContain("held [ephemeral]\n");
+  expect(await run(true)).toContain(`held [ephemeral] of process ${process.pid}\n`);
+  expect(await run(false, "--json")).toContain(`"pid":${process.pid}`);
+});

@@ -31,6 +31,7 @@ test("a timeout and the command tree name the holder's process, and the data of 
   const io = {
     write: async (chunk: unknown) => print(chunk),
     print,
+    isTerminal: true,
     input: process.stdin,
     signal: new AbortController().signal,
   };
