@@ -1,6 +1,7 @@
 // The storage credentials in the response of a catalog, as the REST specification and Iceberg's FileIO name them.
 import { DatasetError } from "@tutti/dataset";
-import { lendLogin, offerLogin, untilAborted, type LentLogin, type Loan } from "@tutti/dataset/tables";
+import * as tables from "@tutti/dataset/tables";
+import { lendLogin, untilAborted, type LentLogin, type Loan } from "@tutti/dataset/tables";
 
 export type Settings = Readonly<Record<string, string>>;
 
@@ -95,7 +96,8 @@ export function fallbackLoans(borrow: () => Promise<Loans | undefined>): Loans {
     cover(paths) {
       loans?.cover(paths);
       covered.push(paths);
-      ends.push(offerLogin(paths, () => (borrowing ??= start())));
+      // The peer may be `@tutti/dataset` 0.1.5, which lacks this function.
+      if ("offerLogin" in tables) ends.push(tables.offerLogin(paths, () => (borrowing ??= start())));
     },
     close() {
       isClosed = true;
