@@ -22,6 +22,7 @@ export class InflatedCopies {
   readonly #parent: string | undefined;
   #directory: FragmentDirectory | undefined;
   #roomBytes: number = copiedBytesMax;
+  #fileCount: number = 0;
 
   /** `parent`: default is the system's temporary directory. */
   constructor(parent: string | undefined) {
@@ -30,6 +31,8 @@ export class InflatedCopies {
 
   /** Passes on the content of a file, and copies it if that pays. */
   async *keep({ source, bytes }: ScanFile, content: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+    // Another scan of the query may have copied the file.
+    if (this.sources.has(source)) return yield* content;
     // Text seldom shrinks to more than half.
     const pays = compressionOf(source) === "gz" && bytes >= fileBytesMin && 2 * bytes < this.#roomBytes;
     const copy = pays ? await this.#open().catch(() => undefined) : undefined;
@@ -60,7 +63,7 @@ export class InflatedCopies {
   async #open(): Promise<{ readonly name: string; readonly writer: FileWriter }> {
     this.#directory ??= await openSharedDirectory(this.#parent);
     this.#roomBytes = Math.min(this.#roomBytes, freeShareMax * (await freeBytesOf(this.#directory)));
-    const name = path.join(this.#directory.path, String(this.sources.size));
+    const name = path.join(this.#directory.path, String((this.#fileCount += 1)));
     return { name, writer: await localFiles.openWrite(name) };
   }
 }

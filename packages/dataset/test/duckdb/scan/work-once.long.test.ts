@@ -57,6 +57,12 @@ describe("a gzip file that a query reads whole", () => {
     expect(readdirSync(spillDirectory)).toEqual([]);
   });
 
+  it("keeps its rows if the query reads it twice, and then another file", async () => {
+    const other = fileOf("other.csv.gz", gzipSync(`id,n\n${rows}-1,2\n`));
+    const twice = tutti.read.csv(packed).union(tutti.read.csv(packed, { header: true }));
+    expect(await twice.union(tutti.read.csv(other)).filter(col("id").lt(0)).collect()).toHaveLength(1);
+  });
+
   it.each([
     ["row", gzipSync(`id,n\n${rows}1,2,3\n`), /bad-row\.csv\.gz, line 80002/],
     ["value", gzipSync(`id,n\n${rows}x,2\n`), /bad-value\.csv\.gz, line 80002/],
