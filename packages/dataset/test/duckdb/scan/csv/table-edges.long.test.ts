@@ -174,6 +174,14 @@ test("unescapedQuotes reads inner quotes and tabs after quotes, and leaves valid
   await expect(read('shop,units\n"a",1\n"b" c,2\n"d",3\n', { unescapedQuotes: true })).rejects.toThrow("line 3");
 });
 
+test("unescapedQuotes reads a value of 20 MB", async () => {
+  const long = "x".repeat(20_000_000);
+  const { rows } = await read(`shop,note\n"a","b"\n"${long}","a "b" c"\n"${long} "b" c","d"\n`, {
+    unescapedQuotes: true,
+  });
+  expect(rows.map((row) => row.replace(long, "long"))).toEqual(["a|b", 'long|a "b" c', 'long "b" c|d']);
+});
+
 test("a sheet rejects a pattern that would swap the days and months of its own dates", () => {
   expect(() => tutti.read.excel("a.xlsx", { dateFormat: "yyyy-dd-MM" })).toThrow("year-day");
 });
