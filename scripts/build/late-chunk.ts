@@ -1,7 +1,7 @@
 import { Script } from "node:vm";
 import type { AnyNode, ImportDeclaration } from "acorn";
 import MagicString, { type SourceMap, type SourceMapOptions } from "magic-string";
-import { declaredBy, isAssignment, mentionsIn, nameOf, readChunk } from "./read-chunk.ts";
+import { declaredBy, mentionsIn, nameOf, readChunk } from "./read-chunk.ts";
 import { redirect } from "./redirect.ts";
 import type { Chunk, ChunkFile, Mention } from "./read-chunk.ts";
 
@@ -199,7 +199,7 @@ export class LateChunk {
 
   #wrap(file: ChunkFile, bindings: readonly string[], mentions: readonly Mention[]): void {
     const exported = this.#exported[file.index] ?? new Set();
-    const changed = mentions.find((one) => !one.isImmediate && isAssignment(one) && exported.has(nameOf(one.node)));
+    const changed = mentions.find((one) => !one.isImmediate && one.isAssigned && exported.has(nameOf(one.node)));
     if (changed !== undefined)
       throw new Error(
         `${file.name}: other files would not see that ${nameOf(changed.node)} is assigned; export a function`,
@@ -211,7 +211,16 @@ export class LateChunk {
     const { start = 0 } = file.statements[0] ?? {};
     const { end = 0 } = file.statements.at(-1) ?? {};
     this.#text.appendLeft(start, `${fence}(function ($late, $outer) { "use strict";${declarations}\n`);
-    this.#text.appendRight(end, `\nreturn { ${[...exported].join(", ")} }; })${fence},`);
+    this.#text.appendRight(end, `\n${this.#keep(mentions)}return { ${[...exported].join(", ")} }; })${fence},`);
+  }
+
+  /** Keeps the variables that define classes in scope. V8 drops those that no function uses, but a class needs them on another thread. */
+  #keep(mentions: readonly Mention[]): string {
+    const names = mentions
+      .filter(({ isImmediate, isInClass }) => isImmediate && isInClass)
+      .map(({ node }) => nameOf(node))
+      .filter((name) => this.#declaringFiles.has(name) || this.#imported.has(name));
+    return names.length === 0 ? "" : `void (() => [${[...new Set(names)].join(", ")}]); `;
   }
 
   #outerIndex(expression: string): number {

@@ -7,6 +7,9 @@ export interface Mention {
   readonly parent: AnyNode;
   /** True if it is evaluated when its file runs, and not by a later call. */
   readonly isImmediate: boolean;
+  /** True if the code assigns the variable itself. */
+  readonly isAssigned: boolean;
+  readonly isInClass: boolean;
 }
 
 /** The part of a chunk that comes from one source file. */
@@ -69,22 +72,27 @@ export function declaredBy(statement: AnyNode): readonly string[] {
 
 export function mentionsIn(root: AnyNode): readonly Mention[] {
   const found: Mention[] = [];
-  const visit = (node: AnyNode, parent: AnyNode, isImmediate: boolean): void => {
+  const visit = (mention: Mention): void => {
+    const { node } = mention;
     const isMeta = node.type === "MemberExpression" && isImportMeta(node.object);
-    if (node.type === "Identifier" || node.type === "ImportExpression" || isMeta)
-      found.push({ node, parent, isImmediate });
+    if (node.type === "Identifier" || node.type === "ImportExpression" || isMeta) found.push(mention);
     if (isImportMeta(node)) throw new Error("import.meta must be followed by a member, such as url");
     if (isMeta || node.type === "MetaProperty") return;
     const defers = node.type.includes("Function") || (node.type === "PropertyDefinition" && !node.static);
-    for (const child of childrenOf(node)) visit(child, node, isImmediate && !defers);
+    const isImmediate = mention.isImmediate && !defers;
+    const isInClass = mention.isInClass || node.type.startsWith("Class");
+    for (const child of childrenOf(node))
+      visit({ node: child, parent: node, isImmediate, isInClass, isAssigned: assigns(mention, child) });
   };
-  visit(root, root, true);
+  visit({ node: root, parent: root, isImmediate: true, isInClass: false, isAssigned: false });
   return found;
 }
 
-/** True if code assigns the variable itself. */
-export function isAssignment({ node, parent }: Mention): boolean {
-  return parent.type === "UpdateExpression" || (parent.type === "AssignmentExpression" && parent.left === node);
+/** True if a child of a node is the target of an assignment, or a part of a pattern that is. */
+function assigns({ node, isAssigned }: Mention, child: AnyNode): boolean {
+  if (node.type === "Property") return isAssigned && node.value === child;
+  if (/^(?:Assignment|ForIn|ForOf)/.test(node.type)) return "left" in node && node.left === child;
+  return node.type === "UpdateExpression" || (isAssigned && /Pattern$|^RestElement$/.test(node.type));
 }
 
 function isImportMeta(node: AnyNode): boolean {

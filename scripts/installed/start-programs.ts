@@ -68,6 +68,8 @@ async function rest() {
   await frames();
   const pairs = tutti.range(100).map((x) => [x % 3, x]);
   console.log(await pairs.reduceByKey((a, b) => a + b).sortByKey().collect(), await pairs.keys().countApproxDistinct());
+  const price = decimal("1.5");
+  console.log(await tutti.range(1).map(() => String(price)).collect());
   await tutti.close();
 }
 `;

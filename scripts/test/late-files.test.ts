@@ -81,10 +81,17 @@ test("each way to use a name of another file has the result of the plain build",
   expect(await run(sources, program, { flags: ["--enable-source-maps"] })).toBe(plain);
 });
 
-test("the build rejects an exported variable that changes", async () => {
+test.each([
+  "last += 1",
+  "last++",
+  "[last = 1] = []",
+  "[...last] = []",
+  "({ one: { last } } = globalThis)",
+  "for (last of [1]);",
+])("the build rejects an exported variable that changes by %s", async (change) => {
   const sources = {
     "index.ts": 'import { last, next } from "./count.ts"; export const count = () => (next(), last);',
-    "count.ts": "export let last = 0; export const next = () => void (last += 1);",
+    "count.ts": `export let last = 0; export function next() { ${change} }`,
   };
   await expect(run(sources, "")).rejects.toThrow("src/count.ts: other files would not see that last is assigned");
 });
