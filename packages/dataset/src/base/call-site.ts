@@ -16,6 +16,12 @@ function withSlashes(name: string): string {
   return name.replaceAll(path.sep, "/");
 }
 
+/** Returns the position in a line of a stack. A path may have spaces and parentheses. undefined: the frame is native. */
+function placeIn(line: string): string | undefined {
+  const form = line.endsWith(")") ? / \((?:eval at .*\), )?(.+:\d+:\d+)\)$/ : /^\s*at (?:async )?(.+:\d+:\d+)$/;
+  return form.exec(line)?.[1];
+}
+
 /**
  * Returns the position of the caller as `file:line:column`: the first stack frame outside of this package. The frames of awaiting
  * callers count, too.
@@ -27,7 +33,7 @@ export function callSite(framesMax: number = 20): string | undefined {
   const { stack = "" } = new Error("call site");
   Reflect.set(Error, "stackTraceLimit", stackTraceLimit);
   for (const line of stack.split("\n").slice(2)) {
-    const place = /\(?((?:file:\/\/)?[^()\s]+:\d+:\d+)\)?$/.exec(line)?.[1];
+    const place = placeIn(line);
     if (place === undefined || place.startsWith("node:")) continue;
     // Only the built package has this function of stdx in its own folder.
     if (line.includes("withWarningSink")) continue;
