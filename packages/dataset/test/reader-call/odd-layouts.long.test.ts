@@ -190,3 +190,45 @@ test.each([
 ])("%s gets no false advice", async (name, lines, advice) => {
   expect(await printed(`${name}.csv`, lines)).not.toContain(advice);
 });
+
+test("a header of years stays one if a column has only values that look like years", async () => {
+  const lines = [
+    "land,2001,2002,2003,2004,2005",
+    "A,1900,7.5,8.5,9.5,1.5",
+    "B,2010,1.5,2.5,3.5,4.5",
+    "C,1850,2.5,5,6,7",
+  ];
+  const code = await printed("years.csv", ["Income", ...lines]);
+  expect(code).toContain('["2002", t.double');
+  expect(code).not.toContain("header: false");
+});
+
+test("a row of codes with dashes starts no other table", async () => {
+  const lines = ["trade,old,new,tax", "Farms,111,111,11", "Mines,211,212,21", "Wood,321,321,32"];
+  const code = await printed("codes.csv", [...lines, "Ships,3364-9,3365-9,336O", "Toys,337,339,33", "Food,311,312,31"]);
+  expect(code).not.toContain("skipLastRows");
+});
+
+test("the name of the first column may have a row of its own, unlike headings that recur", async () => {
+  expect(await printed("corner.csv", [",low,high,mean", "Town,,,", ...rows])).toContain("headerRows: 2");
+  const headings = [",low,high,mean", "East,,,", ...rows, "West,,,", ...rows];
+  expect(await printed("headings.csv", headings)).not.toContain("headerRows");
+});
+
+test("records of other kinds above and below the table are left out", async () => {
+  const records = ["2,4711,Giro,Graz", "3,75,April", "5,number,text,town,amount,balance"];
+  const entries = [
+    "5,1,Fee,Graz,-5.5,94.5",
+    "5,2,Rent,Linz,-50.25,44.25",
+    "5,3,Pay,Wels,70.5,114.75",
+    "5,4,Tea,Graz,-2,112.75",
+  ];
+  const code = await printed("records.csv", [...records, ...entries, "6,END"]);
+  expect(code).toMatch(/skipRows: 2,\s+skipLastRows: 1/);
+  expect(code).toContain("amount: t.double");
+});
+
+test("the advice for amounts in several currencies keeps them apart", async () => {
+  const code = await printed("currencies.csv", ["item,price", "a,12.50 PLN", "b,$3.25", "c,7.00 PLN"]);
+  expect(code).toContain('its units differ, such as "PLN" and "$"');
+});

@@ -40,7 +40,9 @@ export function findEnd(lines: readonly Line[], header: Line | undefined, { hasE
       isSolid(line, shape) && !isSummary(line) && (line.row.values.length >= fields || !isNote(line, own, shape)),
   );
   const isBeyond = (line: Line): boolean =>
-    line.isApart || isNote(line, own, shape) || (line.row.values.length < fields && !isData(line, shape));
+    line.isApart ||
+    isNote(line, own, shape) ||
+    (line.row.values.length < fields && (!isData(line, shape) || fitOf(line, shape).words > 0));
   const first = last < 0 ? -1 : own.findIndex((line, at) => at > last && isBeyond(line));
   const notes = first < 0 ? own.length : first;
   let totals = notes;
@@ -94,7 +96,9 @@ function variesHeader({ cells }: Line, header: Line): boolean {
 
 /** True if the first row has different names above most numbers of the next row of data, which a row with missing values has not. */
 function isFullHeader([line, ...below]: readonly Line[], shape: Shape): boolean {
-  const words = line === undefined ? 0 : fitOf(line, shape).words;
+  // A code such as `3364-9` is no name.
+  const cells = line?.cells.map((cell) => (/\p{L}{2}|^\D/u.test(cell) ? cell : "")) ?? [];
+  const words = line === undefined ? 0 : fitOf({ ...line, cells }, shape).words;
   if (words <= 2) return false;
   const row = below.find((one) => isData(one, shape));
   const names = new Set([...shape.kinds.keys()].map((at) => line?.cells[at]).filter(Boolean));

@@ -99,8 +99,14 @@ export function fitOf({ cells }: Line, { kinds }: Shape): Readonly<Record<"value
 }
 
 export function isData(line: Line, shape: Shape): boolean {
-  const { values, words } = fitOf(line, shape);
-  return values > 0 && values >= words;
+  const { values, words, periods } = fitOf(line, shape);
+  return values > 0 && values >= words && !(periods > values && countsYears(line));
+}
+
+/** True if four neighbors are years in even steps. Such a row is a header, also above a few columns whose values look like years. */
+function countsYears({ cells }: Line): boolean {
+  const steps = cells.map((cell, at) => (cellKindOf(cell) === "year" ? Number(cell) - Number(cells[at - 1]) : 0));
+  return steps.some((step, at) => step > 0 && step <= 10 && step === steps[at + 1] && step === steps[at + 2]);
 }
 
 /** True if a row has names where other rows have numbers or dates. */

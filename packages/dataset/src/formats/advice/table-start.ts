@@ -99,20 +99,20 @@ function startOfLargerTable(lines: readonly Line[]): number {
   return Math.max(0, found);
 }
 
-/** Separators in the text of a title give it another number of fields. Returns the position of a header that has the right one, or 0. */
+/**
+ * Separators in the text of a title give it another number of fields, and so do records of other kinds. Returns the position of a header that
+ * has the number of most rows, or 0.
+ */
 function startOfEvenRows(lines: readonly Line[]): number {
   const shape = shapeOf(lines);
-  const data = lines.findIndex((line) => isSolid(line, shape));
-  const fields = lines[data]?.row.values.length;
-  const even = lines.findIndex(({ row }) => row.values.length === fields);
+  const solid = lines.slice(0, 200).filter((line) => isSolid(line, shape));
+  const groups = [...Map.groupBy(solid, ({ row }) => row.values.length).values()];
+  const [data] = groups.find((group) => 2 * group.length > solid.length) ?? solid;
+  const even = lines.findIndex(({ row }) => row.values.length === data?.row.values.length);
   const header = lines[even];
-  if (
-    header === undefined ||
-    even >= data ||
-    !lines.slice(0, even).some(({ filled }) => filled.length >= header.filled.length)
-  )
-    return 0;
-  return hasNames(header, shape) && isComplete(header, shape) ? even : 0;
+  if (header === undefined || header === data) return 0;
+  const misleads = (line: Line): boolean => line.filled.length >= header.filled.length || isSolid(line, shape);
+  return lines.slice(0, even).some(misleads) && hasNames(header, shape) && isComplete(header, shape) ? even : 0;
 }
 
 /** True for one string, and for a pair such as `Account: Giro` above a wider table. */
@@ -168,6 +168,8 @@ function continuesHeader(
     column !== shape.used[0] && lines.slice(main, at).every(({ cells }) => !cells[column]);
   const namesUnnamed = words > 1 && line.filled.some(isUnnamed) && line.cells[shape.used[0] ?? 0] === "";
   if ((line.isApart && !namesUnnamed) || values > 0) return false;
+  if (line.filled.length === 1 && line.filled[0] === shape.used[0] && !shape.kinds.has(line.filled[0] ?? 0))
+    return namesFirstColumn(lines, { at, main }, shape);
   if (words + periods === 0)
     return (
       line.filled.length > 1 &&
@@ -192,6 +194,19 @@ function continuesHeader(
     words > 0 &&
     (areUnits || (words > 1 && words === shape.kinds.size && 2 * new Set(line.cells).size > line.cells.length + 1))
   );
+}
+
+/** True if a lone label below an empty corner names its column. Headings of groups of rows look alike, but there are several. */
+function namesFirstColumn(
+  lines: readonly Line[],
+  { at, main }: Readonly<Record<"at" | "main", number>>,
+  shape: Shape,
+): boolean {
+  const [first = 0] = shape.used;
+  const below = lines.slice(at + 1, at + 200);
+  const rows = below.slice(0, below.findLastIndex((line) => isSolid(line, shape)) + 1);
+  const hasName = lines.slice(main, at).some(({ cells }) => cells[first]);
+  return !hasName && rows.length > 2 && rows.every((line) => line.filled.length > 1);
 }
 
 /** Without numbers and dates, only titles that stand out from a complete row show the header. */

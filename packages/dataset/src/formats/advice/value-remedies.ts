@@ -49,12 +49,25 @@ export function conversionOf({ texts, kind }: Pick<SampledColumn, "texts" | "kin
         texts.filter((text) => /\d/.test(text)),
         plainFormat,
       ) !== undefined;
-    return isPlain ? "cast the column" : "rewrite it as a plain number with regexpReplace, and cast the result";
+    if (isPlain) return "cast the column";
+    const [unit, other] = currenciesOf(texts);
+    return other !== undefined
+      ? `split it into a unit and a number with regexpExtract, because its units differ, such as ${quoted(unit ?? "")} and ${quoted(other)}`
+      : "rewrite it as a plain number with regexpReplace, and cast the result";
   }
   const zone = unclearZone(texts, /^(?:UTC|GMT)$/);
   return zone === undefined
     ? "call toDate or toTimestamp, because no option of the reader fits all values; correct or rewrite the odd ones first"
     : `replace the zone name ${zone} by its offset with regexpReplace, and call toTimestamp`;
+}
+
+/** Returns the different signs and codes of currencies beside the numbers. */
+function currenciesOf(texts: readonly string[]): readonly string[] {
+  return [
+    ...new Set(
+      texts.flatMap((text) => (/\d/.test(text) && /\p{Sc}|(?<![A-Z])[A-Z]{3}(?![A-Z])/u.exec(text)?.[0]) || []),
+    ),
+  ];
 }
 
 function unclearZone(texts: readonly string[], clear: RegExp): string | undefined {
