@@ -105,7 +105,7 @@ export function createTypeGuess(format: GuessFormat): TypeGuess {
   };
   return {
     add(text) {
-      // Most texts look like the one before. So a point after decimal commas keeps the type, and is a malformed value.
+      // Most texts look like the one before. So a point after decimal commas keeps the type. It is malformed if it may separate thousands.
       if (found === "string" || ((found === "long" || found === "double") && last?.test(text) === true)) return;
       if (
         found === lastKind &&

@@ -154,6 +154,8 @@ export function encodeText(sql: string, type: DataType, format: TextFormat): str
 export function decodeText(text: string, type: DataType, rule: TextRule): string {
   const { format, isGuessed, isLenient = false } = rule;
   if (isNumeric(type) && !isGuessed) return decodePlain(withoutSymbols(text, format), type, rule);
+  if (type.kind === "double" && !rule.isJson && format.decimal === "," && format.thousands === "")
+    return `coalesce(${decodePlain(text, type, rule)}, ${castIfMatches(`trim(${text})`, clearPointPattern, type)})`;
   if (!isMoment(type)) return decodePlain(text, type, rule);
   const parse = (own: string): string =>
     parseDateOfFile(text, own, sqlType(type) as "DATE" | "TIMESTAMPTZ" | "TIMESTAMP");
@@ -207,6 +209,8 @@ function numberSql(text: string, { decimal, thousands }: TextFormat): string {
 
 const doublePattern =
   "-?(0|[1-9][0-9]{0,14})?(\\.[0-9]+)?|-?[0-9](\\.[0-9]+)?[eE][+-][0-9]{1,3}|-?[0-9]\\.[0-9]+[eE][0-9]{1,3}|(?i:nan|[+-]?inf(inity)?)";
+/** A point that cannot separate thousands. Inference accepts it after decimal commas. */
+const clearPointPattern = "-?(0|[1-9][0-9]{0,14})\\.([0-9]{1,2}|[0-9]{4,})";
 export const dayPattern = "[0-9]{4}-[0-9]{2}-[0-9]{2}";
 const timePattern = "[0-9]{2}:[0-9]{2}(:[0-9]{2}(\\.[0-9]{1,6})?)?";
 export const localPattern: string = `${dayPattern}([T ]${timePattern})?`;

@@ -74,7 +74,7 @@ test("the reader parses every sampled value as the type that inference has chose
     };
     const columns = Array.from({ length: pick([20, 60]) }, (_, at) => [
       `c${at}`,
-      // After decimal commas, a point is a malformed value.
+      // After decimal commas, a point may be a malformed value.
       pick([...(kinds[at % 2] ?? []), "1.0767", "1.200"]),
       pick(kinds[at % 2] ?? []),
     ]);
@@ -85,7 +85,6 @@ test("the reader parses every sampled value as the type that inference has chose
 });
 
 test.each([
-  ["1,5", "1.0767", { decimal: "," }, 1.5],
   ["1,5", "1.200", { decimal: "," }, 1.5],
   ["1.200,5", "1.07", { decimal: ",", thousands: "." }, 1200.5],
   ["2024-01-31", "0000-00-00", { timestampFormat: "d.M.yyyy H:mm" }, new Date("2024-01-31")],
@@ -93,6 +92,11 @@ test.each([
   const frame = csv(`k;v\na;${first}\nb;${second}\n`, options);
   expect(await frame.where("k = 'a'").collect()).toEqual([{ k: "a", v: value }]);
   await expect(frame.collect()).rejects.toMatchObject({ code: "invalid-cast" });
+});
+
+test("after decimal commas, a point that cannot separate thousands is a decimal point", async () => {
+  const rows = await csv("k;v\na;1,5\nb;1.0767\nc;-2.25\n", { decimal: "," }).collect();
+  expect(rows.map(({ v }) => v)).toEqual([1.5, 1.0767, -2.25]);
 });
 
 test("an impossible date stays a malformed value in a column of dates", async () => {
