@@ -1,5 +1,6 @@
 import { engineApi } from "../../scripts/build/engine-api.ts";
 import { lateFiles } from "../../scripts/build/late-files.ts";
+import { pinEntry } from "../../scripts/build/pin-entry.ts";
 import { joinChunks, packageConfig } from "../../tsup.base.ts";
 
 export default packageConfig({
@@ -22,6 +23,8 @@ export default packageConfig({
     engineApi,
     // The shell turns on the compile cache before it imports the rest.
     joinChunks({ roots: ["src/duckdb/duckdb-engine.ts"], separate: /shell\/main\.ts$/ }),
+    // Workers of a cluster import the plain name.
+    pinEntry("worker", (pinnedFile) => `export * from "./${pinnedFile}";`),
     // A program may replace `fs`, and pass that on to all imports by `syncBuiltinESMExports`.
     lateFiles({ addon: "@duckdb/node-bindings", imported: /^node:fs\b/ }),
   ],

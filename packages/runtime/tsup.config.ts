@@ -1,6 +1,7 @@
 import { copyFileSync, mkdirSync } from "node:fs";
 import type { Plugin } from "esbuild";
 import { lateFiles } from "../../scripts/build/late-files.ts";
+import { pinEntry } from "../../scripts/build/pin-entry.ts";
 import { joinChunks, packageConfig } from "../../tsup.base.ts";
 import { page } from "./src/cluster/web/page.ts";
 
@@ -28,9 +29,15 @@ const lazyAcorn: Plugin = {
   },
 };
 
+/** Only the main threads of 0.1.5 and earlier releases start the file with the plain name. */
+const pinThreadWorker: Plugin = pinEntry(
+  "thread-worker",
+  () => 'throw new Error("@tutti/runtime was replaced while this program was running; restart the program");',
+);
+
 export default packageConfig({
   entry: { ...imported, ...started },
-  esbuildPlugins: [inlinePage, lazyAcorn, joinChunks(), lateFiles({})],
+  esbuildPlugins: [inlinePage, lazyAcorn, joinChunks(), pinThreadWorker, lateFiles({})],
   // As a dependency, every thread would load it. Its licence is in NOTICE.
   bundled: [/^eventemitter3$/],
 });

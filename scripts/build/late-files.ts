@@ -56,7 +56,7 @@ function fileNamed(files: readonly OutputFile[], name: string): OutputFile {
   return file;
 }
 
-function outputFile(name: string, text: string): OutputFile {
+export function outputFile(name: string, text: string): OutputFile {
   return { path: name, text, contents: Buffer.from(text), hash: "" };
 }
 

@@ -1,6 +1,6 @@
 // Checks that the built packages load little code, and that loading it late changes nothing: node scripts/installed/check-start.ts
 import assert from "node:assert/strict";
-import { globSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { cpSync, globSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { createTally } from "@tutti/testkit";
 import { buildSync } from "esbuild";
@@ -70,6 +70,54 @@ await tally.check("a running program does not notice that its packages are remov
   } finally {
     renameSync(inProject("removed"), inProject("node_modules"));
   }
+});
+
+/** Runs `before`, installs a package again, and runs `after`. `isOther`: the new files stand for a release whose threads never respond. */
+function runReinstalled(name: string, { before, after, isOther }: { before: string; after: string; isOther: boolean }): string {
+  const dist = inProject(`node_modules/@tutti/${name}/dist`);
+  cpSync(dist, inProject("next"), { recursive: true });
+  if (isOther) {
+    for (const file of globSync(["*worker.js", "*.build-*"], { cwd: inProject("next") })) rmSync(inProject(`next/${file}`));
+    for (const file of ["thread-worker.js", "worker.js"]) project.write(`next/${file}`, "setTimeout(process.exit, 20_000);");
+  }
+  const swap = `fs.renameSync(${JSON.stringify(dist)}, "previous"); fs.renameSync("next", ${JSON.stringify(dist)});`;
+  try {
+    return run(`import fs from "node:fs"; ${before} ${swap} ${after}`);
+  } finally {
+    rmSync(dist, { recursive: true });
+    renameSync(inProject("previous"), dist);
+  }
+}
+
+const threadCalls = {
+  runtime: {
+    before: 'import { createExecutor } from "@tutti/runtime"; const owner = createExecutor({ threads: 1 });',
+    call: "owner.submit((x) => x + 1, 2)",
+  },
+  dataset: {
+    before: 'import { createContext } from "@tutti/dataset"; const owner = createContext({ threads: 1 });',
+    call: "owner.parallelize([1, 2, 3]).map((x) => x + 1).count()",
+  },
+};
+for (const [name, { before, call }] of Object.entries(threadCalls)) {
+  const after = `console.log(await ${call}.catch((error) => error.message)); await owner.close();`;
+  await tally.check(`a new thread works after the same build of ${name} is installed again`, () => {
+    assert.equal(runReinstalled(name, { before, after, isOther: false }), "3\n");
+  });
+  await tally.check(`a new thread asks for a restart after ${name} is replaced by another build`, () => {
+    const output = runReinstalled(name, { before, after, isOther: true });
+    assert.match(output, new RegExp(`@tutti/${name}\\S* was replaced.*restart the program`));
+  });
+}
+
+await tally.check("a thread that the main thread of 0.1.5 starts asks for a restart", () => {
+  const code = `import { Worker } from "node:worker_threads";
+new Worker("./node_modules/@tutti/runtime/dist/thread-worker.js", { workerData: {} }).on("error", (error) => console.log(error.message));`;
+  assert.match(run(code), /@tutti\/runtime was replaced.*restart the program/);
+});
+
+await tally.check("workers of a cluster find the tasks of dataset by their plain name", () => {
+  assert.equal(run('console.log(typeof (await import("@tutti/dataset/worker")).runRddStage);'), "function\n");
 });
 
 await tally.check("a running program does not notice that a test replaces the functions of fs and crypto", () => {

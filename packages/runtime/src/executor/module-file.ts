@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
+import { messageOf } from "@tutti/stdx";
 import { RuntimeError } from "../runtime-error.ts";
 
 /**
@@ -12,11 +13,25 @@ export function urlBeside(moduleUrl: string | undefined, name: string): string {
   return new URL(moduleUrl.endsWith(".ts") ? `./${name}.ts` : `./${name}.js`, moduleUrl).href;
 }
 
+/** Removes the hash that the build puts into the name of a module for threads. Every build has a file with the plain name. */
+function plainUrl(url: string): string {
+  return url.replace(/\.build-[\da-f]{12}\.js$/, ".js");
+}
+
+/** Returns an explanation if `thrown` says that a module with the hash of this build is missing. undefined: it is another error. */
+export function explainReplaced(thrown: unknown, url: string, specifier: string): string | undefined {
+  const message = messageOf(thrown);
+  const isMissing = /not found|cannot find/i.test(message) && message.includes(url.slice(url.lastIndexOf("/") + 1));
+  if (!isMissing || plainUrl(url) === url) return undefined;
+  return `${specifier} was replaced or removed while this program was running; restart the program`;
+}
+
 /**
  * Throws if the file of a module is missing. Bundlers cause that: they move code into another file, and leave behind the
  * files that threads load.
  */
-export function checkModuleFile(url: string, specifier: string): void {
+export function checkModuleFile(moduleUrl: string, specifier: string): void {
+  const url = plainUrl(moduleUrl);
   const isFile = url.startsWith("file:");
   if (isFile ? existsSync(fileURLToPath(url)) : !url.startsWith("bundled:")) return;
   throw new RuntimeError(

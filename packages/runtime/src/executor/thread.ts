@@ -11,7 +11,7 @@ import { RuntimeError } from "../runtime-error.ts";
 import { sendAbort } from "./abort-channel.ts";
 import { endThread, hasAddon, isStuckAfterImports, mayBeInAddon } from "./end-thread.ts";
 import { restoreBuffers, withBuffers } from "./keep-buffers.ts";
-import { checkModuleFile, urlBeside } from "./module-file.ts";
+import { checkModuleFile, explainReplaced, urlBeside } from "./module-file.ts";
 import { reviveError } from "./portable-error.ts";
 import { joinProcessEnd } from "./process-end.ts";
 import { nativeMemoryData } from "./native-memory.ts";
@@ -253,7 +253,7 @@ export function startThread(options: ThreadOptions): Thread {
   for (const event of ["error", "exit"]) worker.on(event, () => channel.drain());
   // With work, the error reaches its caller.
   worker.on("error", (cause: Error) => asked.size === 0 && endedBy === undefined && warnOfCrash(cause));
-  worker.on("error", (cause) => end(messageOf(cause), cause));
+  worker.on("error", (cause) => end(explainReplaced(cause, workerUrl, "@tutti/runtime") ?? messageOf(cause), cause));
   worker.on("exit", (code) => end(`exit code ${code}`));
 
   const terminate = async (reason?: RuntimeError): Promise<void> => {
