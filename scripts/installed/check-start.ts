@@ -73,12 +73,17 @@ await tally.check("a running program does not notice that its packages are remov
 });
 
 /** Runs `before`, installs a package again, and runs `after`. `isOther`: the new files stand for a release whose threads never respond. */
-function runReinstalled(name: string, { before, after, isOther }: { before: string; after: string; isOther: boolean }): string {
+function runReinstalled(
+  name: string,
+  { before, after, isOther }: { before: string; after: string; isOther: boolean },
+): string {
   const dist = inProject(`node_modules/@tutti/${name}/dist`);
   cpSync(dist, inProject("next"), { recursive: true });
   if (isOther) {
-    for (const file of globSync(["*worker.js", "*.build-*"], { cwd: inProject("next") })) rmSync(inProject(`next/${file}`));
-    for (const file of ["thread-worker.js", "worker.js"]) project.write(`next/${file}`, "setTimeout(process.exit, 20_000);");
+    for (const file of globSync(["*worker.js", "*.build-*"], { cwd: inProject("next") }))
+      rmSync(inProject(`next/${file}`));
+    for (const file of ["thread-worker.js", "worker.js"])
+      project.write(`next/${file}`, "setTimeout(process.exit, 20_000);");
   }
   const swap = `fs.renameSync(${JSON.stringify(dist)}, "previous"); fs.renameSync("next", ${JSON.stringify(dist)});`;
   try {
@@ -155,6 +160,14 @@ try { createContext({ threads: 1, executor: {} }); } catch (error) { console.log
   assert.match(lineOf(run(code), String), thrown);
   const sourceOf = (file: string): string => path.join(root, "packages", file.replace(/.*@tutti/, ""));
   assert.match(lineOf(run(code, { flags: ["--enable-source-maps"] }), sourceOf), /threads and executor cannot be/);
+});
+
+await tally.check("the error of a query names the user's line, also with source maps", () => {
+  const code = `import { col, createContext } from "@tutti/dataset";
+const tutti = createContext();
+await tutti.read.csv("orders.csv").select(col("missing")).collect().catch((error) => console.log(error.message));
+await tutti.close();`;
+  for (const flags of [[], ["--enable-source-maps"]]) assert.match(run(code, { flags }), /main\.mjs:3:\d+/);
 });
 
 await tally.check("a Node.js without zstd gets the required version at the import", () => {

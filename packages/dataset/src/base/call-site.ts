@@ -1,15 +1,16 @@
 import path from "node:path";
 import { fileURLToPath } from "node:url";
 
-/** The folder of this package's code, as a URL and as a path, because stack frames have either form. */
+/** The folders of this package's code, as URLs and as paths, because stack frames have either form. */
 const inside: readonly string[] = ownFolders();
 
 function ownFolders(): readonly string[] {
   // A bundle in CommonJS has no `import.meta.url`.
   if (!import.meta.url) return [];
   const parent = new URL("..", import.meta.url).href.replace(/\/?$/, "/");
-  const url = parent.endsWith("dataset/") ? `${parent}dist/` : parent;
-  return [url, withSlashes(fileURLToPath(url))];
+  // With source maps, the frames of the built package name its sources.
+  const urls = parent.endsWith("dataset/") ? [`${parent}dist/`, `${parent}src/`] : [parent];
+  return urls.flatMap((url) => [url, withSlashes(fileURLToPath(url))]);
 }
 
 function withSlashes(name: string): string {
