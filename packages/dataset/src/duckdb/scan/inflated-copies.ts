@@ -37,7 +37,7 @@ export class InflatedCopies {
     const pays = compressionOf(source) === "gz" && bytes >= fileBytesMin && 2 * bytes < this.#roomBytes;
     const copy = pays ? await this.#open().catch(() => undefined) : undefined;
     if (copy === undefined) return yield* content;
-    const giveUp = (): void => void (this.#roomBytes = -1);
+    const giveUp = (): void => this.giveUp();
     try {
       for await (const chunk of content) {
         this.#roomBytes -= chunk.length;
@@ -49,6 +49,11 @@ export class InflatedCopies {
     }
     if (this.#roomBytes >= 0) this.sources.set(source, copy.name);
     else await cleanUp(localFiles.remove(copy.name));
+  }
+
+  /** Discards the copy in progress, and makes no more. */
+  giveUp(): void {
+    this.#roomBytes = -1;
   }
 
   /** Removes the copies, and makes no more. */

@@ -79,7 +79,10 @@ export function fetchChecked(
       const { source, path, bytes, lineBytesMax } = file;
       // A query that needs only the first rows must not decompress all.
       if (checked.has(file) || (isCompressed(source) && options.readsAll !== true)) continue;
-      const content = (): AsyncIterable<Buffer> => options.inflated?.keep(file, contentOf(source)) ?? contentOf(source);
+      // The engine may reject padding, and a copy must not change the result.
+      const giveUp = (): void => options.inflated?.giveUp();
+      const content = (): AsyncIterable<Buffer> =>
+        options.inflated?.keep(file, contentOf(source, undefined, giveUp)) ?? contentOf(source);
       const isLong = isCompressed(source)
         ? (await measureLines(content(), options.signal)).longest > reportedBytesMax
         : (source !== path || bytes > reportedBytesMax) && (await hasLongLine(source));

@@ -1,5 +1,5 @@
 import { pipeline, Readable, type Transform } from "node:stream";
-import { constants, createGunzip, createZstdDecompress } from "node:zlib";
+import { constants, createGunzip, createZstdDecompress, type ZlibOptions } from "node:zlib";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { baseName } from "../../files/location.ts";
 import { chunkBytes, chunksOf, chunksOfWhole, openReader, type OpenFile } from "../../files/read-file.ts";
@@ -15,9 +15,9 @@ export function compressionOf(path: string): "gz" | "zst" | undefined {
   return /\.(gz|zst)$/.exec(baseName(path))?.[1] as "gz" | "zst" | undefined;
 }
 
-/** Reads a file, and decompresses it if its name says that it is compressed. */
-export function contentOf(path: string, open?: OpenFile): AsyncGenerator<Buffer> {
-  return isCompressed(path) ? decompressed(path, open) : chunksOfWhole(path, open);
+/** Reads a file, and decompresses it if its name says that it is compressed. Calls `onPadding` if zero bytes follow a gzip stream. */
+export function contentOf(path: string, open?: OpenFile, onPadding?: () => void): AsyncGenerator<Buffer> {
+  return isCompressed(path) ? decompressed(path, open, onPadding) : chunksOfWhole(path, open);
 }
 
 /** The strings of such chunks are small enough for V8's young generation. */
@@ -41,9 +41,13 @@ export async function* transientContentOf(path: string): AsyncGenerator<Buffer> 
 }
 
 /** Decompresses a file. Throws `unreadable` if it is damaged or truncated. */
-async function* decompressed(path: string, open: OpenFile = openReader): AsyncGenerator<Buffer> {
+async function* decompressed(
+  path: string,
+  open: OpenFile = openReader,
+  onPadding?: () => void,
+): AsyncGenerator<Buffer> {
   if (compressionOf(path) === "gz") {
-    yield* inflated(chunksOfWhole(path, open), createGunzip({ chunkSize: chunkBytes }), path);
+    yield* gunzipped(path, { open, onPadding });
     return;
   }
   const file = await open(path);
@@ -56,14 +60,46 @@ async function* decompressed(path: string, open: OpenFile = openReader): AsyncGe
   }
 }
 
+interface GunzipOptions {
+  readonly open?: OpenFile;
+  readonly zlib?: ZlibOptions;
+  /** Called if zero bytes follow the last member. */
+  readonly onPadding?: (() => void) | undefined;
+}
+
+/** Decompresses a `.gz` file. Node.js stops without an error at a zero byte after a member, so this checks that no data follows. */
+async function* gunzipped(
+  path: string,
+  { open = openReader, zlib = { chunkSize: chunkBytes }, onPadding }: GunzipOptions,
+): AsyncGenerator<Buffer> {
+  const gunzip = createGunzip(zlib);
+  let readBytes = 0;
+  async function* counted(): AsyncGenerator<Buffer> {
+    for await (const chunk of chunksOfWhole(path, open)) {
+      readBytes += chunk.length;
+      yield chunk;
+    }
+  }
+  yield* inflated(counted(), gunzip, path);
+  const end = gunzip.bytesWritten;
+  if (end === readBytes) return;
+  const file = await open(path);
+  try {
+    for await (const chunk of chunksOf(file, end, Infinity)) {
+      if (chunk.equals(Buffer.alloc(chunk.length))) continue;
+      const what = `data follows the zero bytes at offset ${end}, so the compressed file is damaged`;
+      throw new DatasetError("unreadable", `cannot read ${path}: ${what}; write or copy it again`);
+    }
+  } finally {
+    await file.close();
+  }
+  onPadding?.();
+}
+
 /** Decompresses a truncated `.gz` file up to its last line feed. */
 export async function* completeLinesOf(path: string): AsyncGenerator<Buffer> {
   let held: Buffer[] = [];
-  for await (const chunk of inflated(
-    chunksOfWhole(path),
-    createGunzip({ finishFlush: constants.Z_SYNC_FLUSH }),
-    path,
-  )) {
+  for await (const chunk of gunzipped(path, { zlib: { finishFlush: constants.Z_SYNC_FLUSH } })) {
     const end = chunk.lastIndexOf("\n") + 1;
     if (end > 0) yield* [...held, chunk.subarray(0, end)];
     held = end > 0 ? [chunk.subarray(end)] : [...held, chunk];

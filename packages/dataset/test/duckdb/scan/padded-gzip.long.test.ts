@@ -1,0 +1,27 @@
+import { writeFile } from "node:fs/promises";
+import path from "node:path";
+import { gzipSync } from "node:zlib";
+import { expect, test } from "vitest";
+import { openWithFolder } from "../../open-with-folder.ts";
+
+const { tutti, directory } = await openWithFolder();
+/** It is longer than a sample, and large enough for an inflated copy. */
+const first = gzipSync(`v,w\n${`1,${"x".repeat(500)}\n`.repeat(2000)}`, { level: 0 });
+
+test.each([1, 512, 3_000_000])("a gzip member after %i zero bytes fails the read", async (count) => {
+  const file = path.join(directory, `hole-${count}.csv.gz`);
+  await writeFile(file, Buffer.concat([first, Buffer.alloc(count), gzipSync("2,y\n")]));
+  await expect(tutti.read.csv(file).count()).rejects.toThrow("[unreadable]");
+  await expect(tutti.read.text(file).count()).rejects.toThrow("[unreadable]");
+  await expect(tutti.textFile(file).count()).rejects.toThrow("data follows the zero bytes");
+});
+
+test.each([512, 3_000_000])(
+  "%i zero bytes at the end of a gzip file are padding, which only the engine rejects",
+  async (count) => {
+    const file = path.join(directory, `padded-${count}.csv.gz`);
+    await writeFile(file, Buffer.concat([first, gzipSync("2,y\n"), Buffer.alloc(count)]));
+    expect(await tutti.textFile(file).count()).toBe(2002);
+    await expect(tutti.read.csv(file).count()).rejects.toThrow("[unreadable]");
+  },
+);
