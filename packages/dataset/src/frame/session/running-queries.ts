@@ -73,7 +73,9 @@ export class RunningQueries {
         throw error;
       }
     };
-    return await query.unlessStuck(runToEnd());
+    // An `await` would add a frame to the stacks of errors, and push the frame of the caller past the limit of ten.
+    // oxlint-disable-next-line typescript/return-await
+    return query.unlessStuck(runToEnd());
   }
 
   /** Like `run` for a result that the caller iterates. An abort releases the query even while the caller does not ask for more. */
