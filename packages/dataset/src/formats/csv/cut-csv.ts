@@ -1,8 +1,8 @@
 // Rewrites a CSV file so that it has only its table. The other lines become blank, so that all lines keep their numbers.
 import type { ScanNode } from "../../plan/plan-node.ts";
-import { isFilled } from "../text/odd-rows.ts";
+import { isFilled, type TableRow } from "../text/odd-rows.ts";
 import type { Step } from "../text/repair-records.ts";
-import { createRowFilter, joinedNames } from "../text/table-edges.ts";
+import { createGap, createRowFilter, joinedNames, type Gap } from "../text/table-edges.ts";
 import {
   afterLine,
   csvField,
@@ -22,6 +22,8 @@ export interface CsvCut {
   /** Number of lines before the first row, and the text that replaces them. */
   readonly headLines: number;
   readonly head: string;
+  /** The last row of the header. undefined: there is none. */
+  readonly header: TableRow | undefined;
   /** The options that choose or rewrite the rows. undefined: all rows stay as they are. */
   readonly rows: ScanNode["options"] | undefined;
   /** True if a blank line is a row, because the file has one column. */
@@ -75,6 +77,7 @@ export function planCut(
     titleLines: blankLines,
     headLines: titleLines + headerLines,
     head: "\n".repeat(blankLines) + (last === undefined ? "" : `${names}\n`),
+    header: last && { line: titleLines + last.line, values: last.values },
     rows: choosesRows || unescapedQuotes === true ? options : undefined,
     hasBlankRows: width === 1,
   };
@@ -92,8 +95,9 @@ export function cutSample({ text, reachesEnd }: CsvText, cut: CsvCut): CsvText {
   return { text: Buffer.from(output, "latin1").toString(), reachesEnd };
 }
 
-export function createCutStep(cut: CsvCut): Step {
-  const cutBody = cut.rows === undefined ? wholeLines : createBodyStep(cut, cut.rows);
+/** The step fills `gap`. */
+export function createCutStep(cut: CsvCut, gap: Gap = createGap(cut.header)): Step {
+  const cutBody = cut.rows === undefined ? wholeLines : createBodyStep(cut, cut.rows, gap);
   let hasHead = false;
   return (source) => {
     const start = hasHead ? 0 : afterLines(source.text, cut.headLines);
@@ -110,21 +114,36 @@ const wholeLines: Step = ({ text, reachesEnd }) => {
   return { output: text.slice(0, end), end };
 };
 
-function createBodyStep({ syntax: given, hasBlankRows }: CsvCut, options: ScanNode["options"]): Step {
+/** A row whose strings have one character for each byte. */
+interface BodyRow extends TableRow {
+  readonly text: string;
+  readonly lineEnds: number;
+}
+
+function createBodyStep(
+  { syntax: given, hasBlankRows, headLines }: CsvCut,
+  options: ScanNode["options"],
+  gap: Gap,
+): Step {
   const syntax = syntaxOfBytes(given);
   const keepsLines =
     !hasBlankRows || (options["skipEmptyRows"] !== true && options["until"] === undefined && syntax.comment === "");
   let output = "";
   let linesRead = 0;
   let linesWritten = 0;
-  let lastLineEnd = "";
-  const filter = createRowFilter<{ readonly text: string; readonly line: number; readonly lineEnds: number }>(
-    options,
-    ({ text, line, lineEnds }) => {
+  let lastLineEnd = "\n";
+  const filter = createRowFilter<BodyRow>(options, {
+    gap,
+    tableRowOf: ({ line, lineEnds, values }) => ({
+      line: headLines + line,
+      lineEnds,
+      values: values.map((value) => value && Buffer.from(value, "latin1").toString()),
+    }),
+    keep({ text, line, lineEnds }) {
       output += `${"\n".repeat(keepsLines ? line - 1 - linesWritten : 0)}${text}\n`;
       linesWritten = line + lineEnds;
     },
-  );
+  });
   return ({ text, reachesEnd }) => {
     output = "";
     let end = 0;
@@ -140,7 +159,7 @@ function createBodyStep({ syntax: given, hasBlankRows }: CsvCut, options: ScanNo
       for (const [at, part] of parts.entries()) {
         if (part === "") continue;
         filter(
-          { text: part, line: linesRead + line + at, lineEnds: isMisquoted ? 0 : lineEnds },
+          { text: part, values, line: linesRead + line + at, lineEnds: isMisquoted ? 0 : lineEnds },
           { isEmpty, isApart: at === 0 ? isApart : parts[at - 1] === "" },
         );
       }

@@ -1,7 +1,7 @@
 // Loads the rows of a sheet, and finds its header and its data under the options of a reader.
 import type { ScanNode } from "../../plan/plan-node.ts";
 import type { FormatFile } from "../row-format.ts";
-import { hasEdgeOptions, isFilled } from "../text/odd-rows.ts";
+import { hasEdgeOptions, isFilled, type TableRow } from "../text/odd-rows.ts";
 import { PackedRows, type SheetRow } from "./packed-cells.ts";
 import { mergedCells, readSheet, type Warn } from "./read-sheet.ts";
 import { openParts } from "./workbook-parts.ts";
@@ -51,19 +51,29 @@ export async function loadSheet(file: FormatFile, options: ScanNode["options"], 
   const whole = { ...workbook, all, isCertain, firstLine: top[count]?.line ?? 1 };
   const start = count + names.length;
   if (!hasEdgeOptions(options)) return { ...whole, rows: all, start, head: names[0] };
-  const { createRowFilter, joinedNames } = await import("../text/table-edges.ts");
+  const { createGap, createRowFilter, joinedNames, lostLineOf, warnOfLostRows } =
+    await import("../text/table-edges.ts");
   const rows = new PackedRows();
   let lastLine = 0;
-  const filter = createRowFilter<SheetRow>(options, (row) => {
+  const width = Math.max(0, ...top.slice(count, start + 1).map((row) => cellsOf(row).length));
+  const tableRowOf = (row: SheetRow): TableRow => {
+    const cells = cellsOf(row);
+    return { line: row.line, values: Array.from({ length: width }, (_, at) => cells[at]) };
+  };
+  const gap = createGap(names.map(tableRowOf).at(-1));
+  const keep = (row: SheetRow): void => {
     rows.push(row);
     lastLine = row.line;
-  });
-  let line = 0;
+  };
+  const filter = createRowFilter(options, { keep, gap, tableRowOf });
+  let line = gap.header?.line ?? 0;
   for (const batch of all.batches(start))
     for (const row of batch) {
       filter(row, { isEmpty: row.texts.length > 0 && !row.texts.some(isFilled), isApart: row.line > line + 1 });
       line = row.line;
     }
+  const lostLine = await lostLineOf(gap);
+  if (lostLine !== undefined) warnOfLostRows(file.name, `row ${lostLine}`);
   const inData = merged.find((range) => {
     const [first = 0, last = 0] = range.match(/\d+/g)?.map(Number) ?? [];
     return first < lastLine && first > (names.at(-1)?.line ?? Number(skipRows ?? 0)) && last > first;

@@ -1,26 +1,94 @@
 // The options `headerRows`, `until`, `skipLastRows` and `skipEmptyRows`, for CSV files and sheets alike.
+import { warnOnce } from "@tutti/stdx";
+import { hideSecrets } from "../../base/hide-secrets.ts";
 import type { ScanNode } from "../../plan/plan-node.ts";
+import { hasTotalWord, isFilled, type TableRow } from "./odd-rows.ts";
 
 /** Takes the next row below the header. `isApart`: an empty row that is not passed precedes it. */
 export type RowFilter<Row> = (row: Row, traits: { readonly isEmpty: boolean; readonly isApart: boolean }) => void;
 
+/** The rows around the empty row at which `until` ends a table. */
+export interface Gap {
+  /** The last row of the header. undefined: there is none. */
+  readonly header: TableRow | undefined;
+  /** The first rows of the table, and the first rows after it. */
+  readonly above: TableRow[];
+  readonly below: TableRow[];
+}
+
+/** Number of rows that are kept of each side of a gap. */
+const gapRowsMax = 200;
+const footerRowsMax = 10;
+
+export function createGap(header: TableRow | undefined): Gap {
+  return { header, above: [], below: [] };
+}
+
+interface FilterOptions<Row> {
+  readonly keep: (row: Row) => void;
+  /** The filter fills it. */
+  readonly gap: Gap;
+  readonly tableRowOf: (row: Row) => TableRow;
+}
+
 /** Passes on the rows of the table. It holds rows back until enough others have followed them. */
-export function createRowFilter<Row>(options: ScanNode["options"], keep: (row: Row) => void): RowFilter<Row> {
-  const endsAtGap = options["until"] === "emptyRow";
+export function createRowFilter<Row>(
+  options: ScanNode["options"],
+  { keep, gap: { header, above, below }, tableRowOf }: FilterOptions<Row>,
+): RowFilter<Row> {
   const skippedCount = Number(options["skipLastRows"] ?? 0);
   const held: { readonly row: Row; readonly isEmpty: boolean }[] = [];
   let filledCount = 0;
-  let hasStarted = false;
-  let hasEnded = false;
-  return (row, { isEmpty, isApart }) => {
-    hasEnded ||= endsAtGap && hasStarted && (isEmpty || isApart);
-    if (hasEnded || (isEmpty && (endsAtGap || options["skipEmptyRows"] === true))) return;
-    hasStarted = true;
+  const pass = (row: Row, isEmpty: boolean): void => {
     if (skippedCount === 0) return keep(row);
     held.push({ row, isEmpty });
     if (isEmpty || ++filledCount <= skippedCount) return;
     for (const kept of held.splice(0, held.findIndex((one) => !one.isEmpty) + 1)) keep(kept.row);
   };
+  if (options["until"] !== "emptyRow")
+    return (row, { isEmpty }) => (isEmpty && options["skipEmptyRows"] === true ? undefined : pass(row, isEmpty));
+  /** After a gap below the header, rows that look like a footer belong to the table only if data follows them. */
+  const footer: Row[] = [];
+  let mayBeFooter = false;
+  let hasStarted = false;
+  let hasEnded = false;
+  return (row, { isEmpty, isApart }) => {
+    if (hasStarted) hasEnded ||= isEmpty || isApart;
+    else mayBeFooter ||= isEmpty || isApart;
+    if (isEmpty) return;
+    hasStarted = true;
+    if (hasEnded) return void (below.length < gapRowsMax && below.push(tableRowOf(row)));
+    if (mayBeFooter && footer.length < footerRowsMax && isFooter(tableRowOf(row), header)) return void footer.push(row);
+    mayBeFooter = false;
+    if (above.length < gapRowsMax) above.push(tableRowOf(row));
+    if (footer.length > 0) for (const title of footer.splice(0)) pass(title, false);
+    pass(row, false);
+  };
+}
+
+/** True for a sentence or a labeled total. A row of data may have as few values, so that alone is not enough. */
+function isFooter({ values }: TableRow, header: TableRow | undefined): boolean {
+  const filled = values.filter(isFilled);
+  const [label = ""] = filled;
+  if (filled.length > 2 || filled.length >= (header?.values.length ?? 0)) return false;
+  const isSentence = filled.length === 1 && /^\D\S*(?: \S+){2}|^\D+:/.test(label);
+  return isSentence || hasTotalWord(label) || /saldo|\bsolde\b|\bbalance\b|kontostand/i.test(label);
+}
+
+/** Returns the line of the first row after the gap that fits the table. undefined: there is none. */
+export async function lostLineOf(gap: Gap): Promise<number | undefined> {
+  const { header, above, below } = gap;
+  const countOf = ({ values }: TableRow): number => values.filter(isFilled).length;
+  const countMin = Math.min(3, ...(above.length === 0 && header !== undefined ? [header] : above).map(countOf));
+  // Usual notes do not load the advice.
+  if (below.every((row) => countOf(row) < countMin || isFooter(row, header))) return undefined;
+  return (await import("../advice/table-end.ts")).findLostLine(gap, above.length < gapRowsMax);
+}
+
+export function warnOfLostRows(place: string, row: string): void {
+  const what = `until: "emptyRow" ends the table at an empty row, but ${row} fits its columns, and is not read`;
+  const remedy = "to read it, replace until by skipEmptyRows: true, and leave out a footer with skipLastRows";
+  warnOnce("TUTTI_UNCLEAR_TABLE", hideSecrets(`${place}: ${what}; ${remedy}`));
 }
 
 /** Joins the rows of a header. The name of a group also stands for the empty cells to its right, as long as names follow below them. */

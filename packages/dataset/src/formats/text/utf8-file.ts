@@ -29,12 +29,14 @@ export interface Utf8Options {
   readonly rowsAt?: string | undefined;
 }
 
-/** The malformed rows that a repair has left out or completed. */
+/** The malformed rows that a repair has left out or completed, and the rows that a cut has lost. */
 export interface Damage {
   readonly rowCount: number;
   readonly firstLine: number;
   /** Number of line ends in their quoted values. */
   readonly lineEnds: number;
+  /** The first line that `until` has cut off, although it fits the table. undefined: there is none. */
+  readonly lostLine?: number | undefined;
 }
 
 /** Writes a text file again in UTF-8, decompressed and without a byte-order mark. Its lines keep their numbers. */
@@ -54,8 +56,10 @@ export async function writeUtf8(
     options.isTruncated === true ? completeLinesOf(source) : contentOf(source, opener(signal)),
     encoding,
   );
+  const edges = cut && (await import("./table-edges.ts"));
+  const gap = edges?.createGap(cut?.header);
   const table =
-    cut === undefined ? whole : rewriteRecords(whole, (await import("../csv/cut-csv.ts")).createCutStep(cut));
+    cut === undefined ? whole : rewriteRecords(whole, (await import("../csv/cut-csv.ts")).createCutStep(cut, gap));
   const content = rowsAt === undefined ? table : extractRows(whole, { file: plainName(source), rowsAt });
   // Decoding would hide invalid UTF-8 from the engine.
   const isStrictCut = cut !== undefined && cut.syntax.tolerance === undefined;
@@ -76,7 +80,7 @@ export async function writeUtf8(
   } finally {
     await writer.close();
   }
-  return damage;
+  return { ...damage, lostLine: gap && (await edges?.lostLineOf(gap)) };
 }
 
 export async function* inUtf8(chunks: AsyncIterable<Buffer>, encoding: string): AsyncGenerator<Buffer> {

@@ -16,7 +16,7 @@ import { lineBytesOf } from "../line-bytes.ts";
 import { adviceRows } from "../needs-advice.ts";
 import { readError } from "../read-error.ts";
 import type { ScanFile } from "../scan-format.ts";
-import type { TextCopies } from "../text-copies.ts";
+import type { FileCopy, TextCopies } from "../text-copies.ts";
 import { layoutOfCsv } from "./csv-layout.ts";
 import { isTolerant } from "../text-reading.ts";
 
@@ -115,7 +115,7 @@ export async function lookAtCsv(file: ScanFile, options: LookOptions): Promise<C
     );
     return {
       ...file,
-      ...(needsCopy && (await copies.copyOf(file, rewriting))),
+      ...(needsCopy && withGapWarning(await copies.copyOf(file, rewriting), file)),
       isRepaired,
       form: { ...form, rows: kept },
       parsed: kept.filter(({ plain }) => plain === undefined),
@@ -131,6 +131,22 @@ export async function lookAtCsv(file: ScanFile, options: LookOptions): Promise<C
       lineBytesMax: await lineBytesOf(file, options),
     };
   }
+}
+
+/** Queries share a copy, and each of them warns. */
+function withGapWarning({ source, prepare }: FileCopy, { path }: ScanFile): FileCopy {
+  return {
+    source,
+    async prepare(options) {
+      const damage = await prepare(options);
+      if (damage?.lostLine !== undefined)
+        (await import("../../../formats/text/table-edges.ts")).warnOfLostRows(
+          plainName(path),
+          `line ${damage.lostLine}`,
+        );
+      return damage;
+    },
+  };
 }
 
 /** The reader skips such a line. */
