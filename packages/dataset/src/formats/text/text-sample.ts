@@ -1,5 +1,8 @@
 import { isAscii } from "node:buffer";
+import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
+import { hideSecrets } from "../../base/hide-secrets.ts";
+import { plainName } from "../../files/location.ts";
 import { chunkBytes, readRange } from "../../files/read-file.ts";
 import type { RemoteCopy } from "../../files/remote-copies.ts";
 import { isCompressed } from "../compression/decompressed.ts";
@@ -53,7 +56,19 @@ export async function readSample(
   if (used === "utf-32le") {
     throw new DatasetError("unreadable", `${path}\nthe encoding UTF-32 is not supported\nsave the file as UTF-8`);
   }
+  if (used !== "utf-8" && found?.encoding === "utf-8") warnOfCodePage(path, bytes, used);
   return { text: decode(bytes, used, reachesEnd), reachesEnd, encoding: used, isMarked };
+}
+
+/** Text in a single-byte code page is hardly ever valid UTF-8, unless it is ASCII. */
+function warnOfCodePage(path: string, bytes: Buffer, encoding: string): void {
+  if (isAscii(bytes) || !/^(?:windows|iso-8859|koi8|ibm|(?:x-)?mac)/.test(encoding)) return;
+  // The decoder holds back a character that is cut at the end.
+  const [character] = /[^\0-\x7f]/u.exec(createDecoder("utf-8").decode(bytes, false)) ?? [];
+  if (character === undefined || invalidByte(bytes) !== undefined) return;
+  const misread = decode(Buffer.from(character), encoding, true);
+  const what = `the text is valid UTF-8, but ${encoding} reads its "${character}" as "${misread}"`;
+  warnOnce("TUTTI_UNCLEAR_VALUES", hideSecrets(`${plainName(path)}: ${what}; remove the option encoding`));
 }
 
 /** A decoder converts to UTF-16 and back, which ASCII does not need. */
