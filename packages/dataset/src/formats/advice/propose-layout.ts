@@ -128,8 +128,11 @@ function endFindings(
     findings.push({ kind: isLabeled ? "labeledTotals" : "totals", what, options: { skipLastRows }, isSure: false });
   }
   const note = lines[end.notes];
-  if (!isDecided && note !== undefined && given["until"] === undefined) {
-    const count = lines.length - end.notes;
+  // `until` does not leave out the notes above the first gap.
+  const hasUntil = given["until"] !== undefined;
+  const rowCount = hasUntil && gap > 0 ? gap : lines.length;
+  if (!isDecided && note !== undefined && end.notes < rowCount) {
+    const count = rowCount - end.notes;
     const these =
       count === 1
         ? `the last row, ${textOf(note)}, looks`
@@ -140,7 +143,7 @@ function endFindings(
     findings.push({
       kind: "notes",
       what,
-      options: usesGap ? { until: "emptyRow" } : { skipLastRows },
+      options: usesGap && !hasUntil ? { until: "emptyRow" } : { skipLastRows },
       isSure: end.isSure && end.totals === end.notes,
     });
   }

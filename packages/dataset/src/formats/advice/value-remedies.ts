@@ -2,7 +2,7 @@
 import { warnOnce } from "@tutti/stdx";
 import { hideSecrets } from "../../base/hide-secrets.ts";
 import { hasZone, plainFormat, textFormatOf } from "../../plan/codecs/text-format.ts";
-import { isMoment, isSameType, stringType, typeText, type DataType } from "../../plan/data-type.ts";
+import { isMoment, isNumeric, isSameType, stringType, typeText, type DataType } from "../../plan/data-type.ts";
 import { nullValuesOf } from "../../plan/plan-node.ts";
 import { typesOption } from "../../plan/schema-code.ts";
 import type { TableLayout } from "../text/odd-rows.ts";
@@ -50,6 +50,8 @@ export function conversionOf({ texts, kind }: Pick<SampledColumn, "texts" | "kin
         plainFormat,
       ) !== undefined;
     if (isPlain) return "cast the column";
+    if (texts.some(isLongInteger) && texts.every((text) => /^\s*-?\d*\.?\d+\s*$/.test(text)))
+      return "cast the column to a t.decimal, because a double would round its long numbers";
     const [unit, other] = currenciesOf(texts);
     return other !== undefined
       ? `split it into a unit and a number with regexpExtract, because its units differ, such as ${quoted(unit ?? "")} and ${quoted(other)}`
@@ -59,6 +61,10 @@ export function conversionOf({ texts, kind }: Pick<SampledColumn, "texts" | "kin
   return zone === undefined
     ? "call toDate or toTimestamp, because no option of the reader fits all values; correct or rewrite the odd ones first"
     : `replace the zone name ${zone} by its offset with regexpReplace, and call toTimestamp`;
+}
+
+function isLongInteger(text: string): boolean {
+  return /^\s*-?\d{16,}\s*$/.test(text);
 }
 
 /** Returns the different signs and codes of currencies beside the numbers. */
@@ -126,7 +132,13 @@ function remediesOf(
   const outside = strays.find((text) => layout?.outside.has(text.trim()));
   if (outside !== undefined) return [outside, [`its row is no part of the table; ${layout?.advice}`]];
   const [stray] = strays;
-  const value = example ?? stray ?? texts.find((text) => isPlaceholder(text.trim())) ?? texts.at(-1) ?? "";
+  const value =
+    example ??
+    stray ??
+    texts.find((text) => isPlaceholder(text.trim())) ??
+    texts.find(isLongInteger) ??
+    texts.at(-1) ??
+    "";
   if (type === undefined) return [value, [`to parse it, ${conversionOf(column)}`, ...keep]];
   if (stray === undefined) {
     const code = codeOf(name, proposal, mustDeclare && !isNested);
@@ -166,6 +178,16 @@ export function badValueAdvice(name: string, value: string, sampled: SampledScan
     return `spaces are part of the value; pass ${optionsCode({ nullValue: [...nullValuesOf(scan), value] })}`;
   const code = proposal === undefined || type === undefined ? "" : codeOf(name, proposal, false);
   if (code !== "") return `pass ${code}`;
+  const { decimal, thousands } = textFormatOf(scan.options);
+  if (
+    decimal !== "." &&
+    isNumeric(column.type) &&
+    value.includes(".") &&
+    declaredTest(column.type, plainFormat)(value)
+  ) {
+    const given = optionsCode({ decimal, ...(thousands !== "" && { thousands }) });
+    return `the value has a decimal point, but the reader has ${given}; correct the value, or remove these options if the file has changed its format`;
+  }
   const remedy = otherTypeOf(column, { ...sampled, columns });
   return lostValues(column, sampled).length > 0
     ? remedy
