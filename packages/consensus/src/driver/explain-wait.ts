@@ -26,8 +26,10 @@ export function explainWait({ status, configuration, linked, delay }: WaitFacts)
     return role === "leading" ? "this member waits for a quorum to catch up" : "this member is joining a leader";
   const voters = [...votersOf(configuration)];
   const absent = voters.filter((voter) => voter !== id && !linked.has(voter));
-  if (absent.length === 0)
-    return "there is no leader, although all voters are connected; a voter without data has no vote";
+  if (absent.length === 0) {
+    const remedy = "to restore a backup, seed all members with it; if a quorum is lost for good, see recoverQuorum";
+    return `there is no leader, although all voters are connected; a voter without data has no vote; ${remedy}`;
+  }
   const missing = `there is no leader, and of the voters ${voters.join(", ")} there is no link to ${absent.join(", ")}`;
   if (acceptedEpoch === 0 && !voting) {
     return `${missing}; a new ensemble waits for all its voters, unless they are opened with bootstrap: true`;

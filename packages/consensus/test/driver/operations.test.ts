@@ -6,6 +6,7 @@ import {
   paxos,
   type Protocol,
   recoverQuorum,
+  seedStorage,
   slotPaxos,
   type ZabOptions,
   zab,
@@ -176,4 +177,16 @@ test("a timeout in a new ensemble names the missing voters and bootstrap", async
   // The link to member 1 may take longer than one call.
   const outcome = (): Promise<unknown> => replica.propose(bytesOf("1"), { timeoutMs: 20 }).catch(String);
   await expect.poll(outcome).toMatch(/no link to 3; a new ensemble waits for all .*bootstrap/);
+});
+
+test("a timeout in an ensemble with only one seeded member says to seed all members", async () => {
+  await using ensemble = new Ensemble([1, 2, 3], { protocol: zab() });
+  const storage = createMemoryDisk();
+  await seedStorage({ id: 2, storage, chunks: [] });
+  ensemble.disks.set(2, storage);
+  const { replica } = await ensemble.start(1);
+  await ensemble.start(3);
+  await ensemble.start(2);
+  const outcome = (): Promise<unknown> => replica.propose(bytesOf("1"), { timeoutMs: 20 }).catch(String);
+  await expect.poll(outcome).toMatch(/a voter without data has no vote; .*seed all members/);
 });
