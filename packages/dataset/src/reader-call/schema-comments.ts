@@ -26,7 +26,7 @@ export function schemaComments(
     : [];
 }
 
-/** Names the rows of a table of numbers that may be no data: a few without any number, and one that has the sums of the others. */
+/** Names the rows of a table of numbers that may be no data: a few without any number, balances, and one that has the sums of the others. */
 export async function rowComments(tutti: Context, frame: DataFrame, schema: Schema): Promise<readonly string[]> {
   const namesOf = (fits: (type: DataType) => boolean): readonly string[] =>
     schema.filter(({ type }) => fits(type)).map(({ name }) => sqlName(name));
@@ -41,12 +41,17 @@ export async function rowComments(tutti: Context, frame: DataFrame, schema: Sche
     return `case when count(nullif(${name}, 0)) > 3 and ${isHalf} then arg_max(${label}, ${name}) end`;
   });
   const heading = `case when count_if(${isBare}) <= count(*) / 2 then first(${label}) filter (${isBare}) end`;
-  const sql = `select ${heading} as heading, [${sums.join(", ")}] as totals from :frame`;
+  const isBalance = `regexp_full_match(${label}, '(?i)(opening|closing|beginning|ending) balance|(anfangs|end)saldo|saldovortrag.*')`;
+  const sql = `select ${heading} as heading, first(${label}) filter (${isBalance}) as balance, [${sums.join(", ")}] as totals from :frame`;
   const [row] = await tutti.sql(sql, { frame }).collect();
   const totals = ((row?.["totals"] ?? []) as readonly (string | null)[]).filter((text) => text !== null);
   const total = totals.find((text) => 2 * totals.filter((other) => other === text).length >= sums.length);
   const bare = row?.["heading"];
+  const balance = row?.["balance"];
   return [
+    ...(typeof balance === "string"
+      ? [`Rows such as ${quoted(balance)} may be balances, which a sum would count.`]
+      : []),
     ...(typeof bare === "string"
       ? [`Rows such as ${quoted(bare)} have no number. If they are headings or notes, filter them out.`]
       : []),

@@ -73,6 +73,8 @@ export async function checkLastRows(
 
 function addLayout(draft: Draft, layout: TableLayout | undefined): void {
   Object.assign(draft.options, layout?.options);
+  if (Number(layout?.options["headerRows"]) > 1)
+    draft.comments.push("Check the joined names: a name in an upper row also applies to the empty cells to its right.");
   for (const { kind, what } of layout?.findings ?? []) {
     const result = ["notes", "totals", "labeledTotals"].includes(kind) ? leftOut : "";
     if (kind !== "emptyRows") draft.comments.push(`${what.charAt(0).toUpperCase()}${what.slice(1)}${result}.`);

@@ -232,3 +232,40 @@ test("the advice for amounts in several currencies keeps them apart", async () =
   const code = await printed("currencies.csv", ["item,price", "a,12.50 PLN", "b,$3.25", "c,7.00 PLN"]);
   expect(code).toContain('its units differ, such as "PLN" and "$"');
 });
+
+test("notes are found behind the row numbers and the NA of an export of R", async () => {
+  const numbered = [...rows, "Notes,NA,NA,NA", "Updated:,42736,NA,NA", "NA,NA,NA,NA"].map(
+    (row, at) => `${at + 1},${row}`,
+  );
+  expect(await printed("numbered.csv", [",town,low,high,mean", ...numbered])).toContain("skipLastRows: 3");
+});
+
+test("a row with an amount is never part of the header", async () => {
+  const first = ["booked,text,credit,debit", ",Carried over,,1234.56", "04.09.2020,Payment,1234.56,"];
+  const second = [
+    "bought,booked,text,credit,debit",
+    "22.08.2020,24.08.2020,Tea,,12.34",
+    "19.09.2020,20.09.2020,Rent,,233.45",
+  ];
+  const third = [",,Rate,,", "booked,text,credit,debit", "23.09.2020,Rounding,0.02,"];
+  expect(await printed("stacked.csv", [...first, ...second, ...third])).not.toContain("headerRows");
+});
+
+test("one year above the only column of numbers is a header", async () => {
+  const code = await printed("year.csv", ["Firms,,", ",,2019", "A1,Graz,36825", "B2,Linz,4711", "C3,Wels,815"]);
+  expect(code).toContain('"2019"');
+  expect(code).not.toContain("header: false");
+});
+
+test("an opening or a closing balance gets a comment", async () => {
+  const entries = ["2024-01-01,Opening balance,100.5", "2024-01-05,Pay,20.25", "2024-01-31,Closing Balance,120.75"];
+  expect(await printed("balances.csv", ["day,text,units", ...entries])).toContain(
+    'such as "Opening balance" may be balances',
+  );
+});
+
+test("names of groups that spread to the right get a comment", async () => {
+  expect(await printed("groups.csv", [",2014,,2022", "town,low,high,low", ...rows])).toContain(
+    "Check the joined names",
+  );
+});

@@ -4,7 +4,7 @@ import { hasTotalWord, isFilled, type TableLayout, type TableRow } from "../text
 import { totalLabel } from "../text/spellings.ts";
 import { optionsCode, quoted, type AdvisedOptions } from "./advised-options.ts";
 import { findEnd, type Extent } from "./table-end.ts";
-import { linesOf, type Line } from "./table-lines.ts";
+import { linesOf, withoutFillers, type Line } from "./table-lines.ts";
 import { findStart, isRecord, widestRow, type TableStart } from "./table-start.ts";
 
 export interface SampledRows extends Extent {
@@ -33,7 +33,9 @@ export function proposeLayout(sampled: SampledRows, given: ScanNode["options"]):
       : (found ?? (firstLine === undefined && !isDecided ? widestRow(lines) : undefined));
   const body = start?.body ?? present + (given["header"] === false ? 0 : Number(given["headerRows"] ?? 1));
   const ofStart = start === undefined ? [] : startFindings(lines, start, firstLine);
-  const { findings: ofEnd, count } = endFindings(lines.slice(body), { ...sampled, header: lines[body - 1] }, given);
+  const header = lines[body - 1];
+  const below = header?.cells[0] === "" ? withoutFillers(lines.slice(body)) : lines.slice(body);
+  const { findings: ofEnd, count } = endFindings(below, { ...sampled, header }, given);
   const findings = [...ofStart, ...ofEnd];
   const options: AdvisedOptions = Object.assign({}, ...findings.map((one) => one.options)) as AdvisedOptions;
   const outside = [...lines.slice(0, ofStart.length === 0 ? 0 : body), ...lines.slice(body + count)];

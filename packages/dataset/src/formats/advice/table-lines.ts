@@ -41,6 +41,17 @@ export function linesOf(rows: readonly TableRow[]): readonly Line[] {
   return isSpaced ? lines.map((line) => ({ ...line, isApart: false })) : lines;
 }
 
+/** Empties the row numbers and the `NA` with which R and pandas fill the rows of notes. Other tables stay as they are. */
+export function withoutFillers(lines: readonly Line[]): readonly Line[] {
+  const first = Number(lines[0]?.cells[0] || Number.NaN);
+  if (!(first <= 1) || !lines.slice(0, shapeRows).every(({ cells }, at) => cells[0] === String(first + at)))
+    return lines;
+  return lines.map((line) => {
+    const cells = line.cells.map((cell, at) => (at === 0 || /^(?:NA|NaN)$/.test(cell) ? "" : cell));
+    return { ...line, cells, filled: line.filled.filter((at) => cells[at] !== "") };
+  });
+}
+
 export function cellKindOf(cell: string = ""): CellKind {
   const text = cell.replace(footnoteMark, "").trimEnd();
   if (/^(?:1[89]|2[01])\d\d$/.test(text)) return "year";

@@ -115,8 +115,9 @@ function startOfEvenRows(lines: readonly Line[]): number {
   return lines.slice(0, even).some(misleads) && hasNames(header, shape) && isComplete(header, shape) ? even : 0;
 }
 
-/** True for one string, and for a pair such as `Account: Giro` above a wider table. */
-function isTitle({ filled }: Line, { used, width }: Shape): boolean {
+/** True for one string, unless it names the only column of numbers, and for a pair such as `Account: Giro` above a wider table. */
+function isTitle({ filled }: Line, { used, width, kinds }: Shape): boolean {
+  if (filled.length === 1 && kinds.size === 1 && kinds.has(filled[0] ?? 0) && filled[0] !== used[0]) return false;
   if (filled.length === 1) return width > 2 || filled[0] !== used[1];
   return width > 2 && filled.length === 2 && (filled[1] ?? 0) <= (used[1] ?? 0);
 }
@@ -167,7 +168,8 @@ function continuesHeader(
   const isUnnamed = (column: number): boolean =>
     column !== shape.used[0] && lines.slice(main, at).every(({ cells }) => !cells[column]);
   const namesUnnamed = words > 1 && line.filled.some(isUnnamed) && line.cells[shape.used[0] ?? 0] === "";
-  if ((line.isApart && !namesUnnamed) || values > 0) return false;
+  const hasAmount = line.cells.some((cell) => /^-?[\d',. ]*\d[.,]\d\d$/.test(cell) && cellKindOf(cell) === "number");
+  if ((line.isApart && !namesUnnamed) || values > 0 || hasAmount) return false;
   if (line.filled.length === 1 && line.filled[0] === shape.used[0] && !shape.kinds.has(line.filled[0] ?? 0))
     return namesFirstColumn(lines, { at, main }, shape);
   if (words + periods === 0)

@@ -112,7 +112,7 @@ export function mayHaveOddRows(names: Cells, rows: readonly TableRow[], hasEnd: 
         !/^[A-Z]*\W*\d/.test(values[at] ?? ""),
     );
   const isSparse = (values: Cells): boolean => {
-    const count = values.filter(isFilled).length;
+    const count = values.filter((text) => isFilled(text) && text !== "NA").length;
     return count < names.length && (count <= 2 || 2 * count < usual.filter(isFilled).length);
   };
   if (usual.some((text, at) => at > 0 && isFilled(text) && !isFilled(names[at]))) return true;
