@@ -17,13 +17,24 @@ export type LineSkimmer = (text: string) => readonly unknown[] | undefined;
 /** Number of lines among which a whole object shows that each line is a value. */
 const linesTried = 20;
 
+/** Returns the first lines that are not blank. An expression for a line can overflow the stack on a long one. */
+function firstLinesOf(text: string): readonly string[] {
+  const lines: string[] = [];
+  for (let start = 0; start < text.length && lines.length < linesTried;) {
+    const next = text.indexOf("\n", start);
+    const line = text.slice(start, next < 0 ? undefined : next);
+    if (line.trim() !== "") lines.push(line);
+    start += line.length + 1;
+  }
+  return lines;
+}
+
 /** Reads the beginning of a JSON file: one value a line, an array of values, or values over several lines. */
 export function readJsonStart(source: CsvText, skim?: LineSkimmer): JsonStart {
   const { text } = source;
   const [all] = /^\s*\[/.test(text) ? (parseJson(text) ?? []) : [];
   if (Array.isArray(all)) return { form: "array", values: all };
-  const head: string[] = [];
-  for (const [line] of text.matchAll(/[^\n]+/g)) if (line.trim() !== "" && head.push(line) === linesTried) break;
+  const head = firstLinesOf(text);
   const readLines = (): JsonStart => {
     const values = skim?.(text);
     return values === undefined ? readJsonLines(text) : { form: "newline_delimited", values, isSkimmed: true };
