@@ -67,13 +67,13 @@ function isLongInteger(text: string): boolean {
   return /^\s*-?\d{16,}\s*$/.test(text);
 }
 
-/** Returns the different signs and codes of currencies beside the numbers. */
+const currencyCodes: Readonly<Record<string, string>> = { "€": "EUR", "£": "GBP", $: "USD" };
+
+/** Returns one sign or code for each currency beside the numbers. */
 function currenciesOf(texts: readonly string[]): readonly string[] {
-  return [
-    ...new Set(
-      texts.flatMap((text) => (/\d/.test(text) && /\p{Sc}|(?<![A-Z])[A-Z]{3}(?![A-Z])/u.exec(text)?.[0]) || []),
-    ),
-  ];
+  const numbers = texts.filter((text) => /\d/.test(text));
+  const units = numbers.flatMap((text) => /\p{Sc}|(?<![A-Z])[A-Z]{3}(?![A-Z])/u.exec(text)?.[0] ?? []);
+  return [...new Map(units.map((unit) => [currencyCodes[unit] ?? unit, unit])).values()];
 }
 
 function unclearZone(texts: readonly string[], clear: RegExp): string | undefined {
