@@ -45,5 +45,6 @@ test("an encoding for a stream of strings causes a warning", async () => {
   expect(await warningsOf(Readable.from(["town\nKöln\n"]), "utf8")).toEqual([]);
   expect(await warningsOf(new PassThrough({ encoding: "latin1" }).end(bytes), "latin1")).toEqual([
     expect.stringContaining("the stream has strings"),
+    expect.stringContaining("the text is valid UTF-8"),
   ]);
 });
