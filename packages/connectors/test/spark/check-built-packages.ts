@@ -8,7 +8,7 @@ import { connectSpark } from "@tutti/dataset/spark";
 
 const spark = await connectSpark(process.argv[2]);
 const factor = 3;
-const scale = udf([t.long], t.long, (id) => id * factor);
+const scale = udf([t.long], t.double, (id) => Number(id) * factor);
 const rows = await spark.rangeFrame(0, 3).select((c) => scale(c.id).as("scaled")).orderBy("scaled").collect();
 const sums = await spark.range(10).map((x) => [x % 2, x]).reduceByKey((a, b) => a + b).sortByKey().collect();
 console.log(JSON.stringify({ rows, sums }));
