@@ -157,7 +157,7 @@ export function startOf(
   };
 }
 
-/** Returns the best table, and another one that fits as well. The comma loses if it is part of numbers and sentences. */
+/** Returns the best table, and another one that fits as well. Below a header, the comma loses if it is part of numbers and sentences. */
 function bestOf(tables: readonly Table[]): readonly [best: Table, rival?: Table] {
   const best = tables.reduce((one, other) => (isBetter(other, one) ? other : one));
   const isQuotedWell = ({ records }: Table): boolean => !records.some(({ isMisquoted }) => isMisquoted);
@@ -178,7 +178,11 @@ function bestOf(tables: readonly Table[]): readonly [best: Table, rival?: Table]
     return texts.length > 0 && texts.every((text = "") => spellingOf(text.trim()) === "number");
   };
   const isMisread = best.width === rival.width ? !hasOnlyLists(best, rival.separator) : hasNumbers(rival);
-  if (best.separator === "," && isText(rival) && isMisread) return isQuotedWell(best) ? [rival, best] : [rival];
+  if (best.separator === "," && isText(rival) && isMisread) {
+    if (!isQuotedWell(best)) return [rival];
+    // Without a header, either reading of `1,2;x` may be meant.
+    return best.header < 0 ? [best, rival] : [rival, best];
+  }
   return rival.separator === "," && isText(best) ? [best] : [best, rival];
 }
 

@@ -116,24 +116,25 @@ test("the options are checked, and streams reject them", async () => {
 });
 
 test.each([
-  ["1, Al, a|b\n2, Bo, c|d\n", "1| Al| a|b"],
-  ["1,10,3;4\n2,20,5;6\n", "1|10|3;4"],
-  ["1,5;2,5\n3,5;4,5\n", "1,5|2,5"],
-  ["Rent, May;-800,00\nFood, May;-12,50\n", "Rent, May|-800,00"],
-])("a comma that gives %j more columns loses only inside numbers", async (text, row) => {
-  await using lenient = createContext();
-  const { result } = await collectWarnings(() => lenient.read.csv(Buffer.from(text), { header: false }).collect());
-  expect(Object.values(result[0] ?? {}).join("|")).toBe(row);
+  ["1, Al, a|b\n2, Bo, c|d\n", "1/ Al/ a|b"],
+  ["1,10,3;4\n2,20,5;6\n", "1/10/3;4"],
+  ["1,10;20\n2,30;40\n", "1/10;20"],
+  ["1,2\tx\n3,4\ty\n", "1/2\tx"],
+  ["1,5;2,5\n3,5;4,5\n", "1/5;2/5"],
+  ["Smith, red;blue\nJones, red;green\n", "Smith/ red;blue"],
+])("without a header, the comma of %j wins, with a warning that names the other separator", async (text, row) => {
+  const frame = tutti.read.csv(Buffer.from(text), { header: false });
+  const { result, warnings } = await collectWarnings(() => frame.collect());
+  expect(Object.values(result[0] ?? {}).join("/")).toBe(row);
+  expect(warnings.join()).toMatch(/two separators.*or separator: "(;|\||\\t)"/);
 });
 
 test.each([
-  ["1,10;20\n2,30;40\n", "1|10;20"],
-  ["1,10|20\n2,30|40\n", "1|10|20"],
-  ["Smith, red;blue\nJones, red;green\n", "Smith| red;blue"],
-])("the comma of %j wins if the other separator only parts lists, with a warning", async (text, row) => {
-  const { rows, said } = await read(text, { header: false });
-  expect(rows[0]).toBe(row);
-  expect(said).toContain("two separators");
+  ["id, all;some\n1,10;20\n2,30;40\n", "1/10;20"],
+  ["Price, net;Weight, gross\n1,5;2,5\n3,5;4,5\n", "1,5/2,5"],
+])("below the header of %j, the comma wins only if the other separator parts lists", async (text, row) => {
+  const { result } = await collectWarnings(() => tutti.read.csv(Buffer.from(text)).collect());
+  expect(Object.values(result[0] ?? {}).join("/")).toBe(row);
 });
 
 test("a quote in a comment does not make a query fail for invalid bytes that it does not read", async () => {
