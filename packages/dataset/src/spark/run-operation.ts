@@ -5,6 +5,7 @@ import { Code, ConnectError } from "@connectrpc/connect";
 import { deadlineSignal } from "@tutti/stdx";
 import { throwIfAborted } from "../base/aborted.ts";
 import type { QueryOptions } from "../frame/data-frame.ts";
+import { cancelLateJobs } from "./cancel-late-jobs.ts";
 import { concernsJavaScript, failureOfJavaScript } from "./javascript/task-failure.ts";
 import type { RelationInit } from "./relation.ts";
 import type { SparkSession } from "./session.ts";
@@ -56,6 +57,7 @@ export async function* runOperation(
   signal?.addEventListener("abort", stop, { once: true });
   let isEnded = false;
   let isKnown = false;
+  let hasRows = false;
   let last: string | undefined;
   let unreleasedBytes = 0;
   const open = (): AsyncIterable<ExecutePlanResponse> => {
@@ -80,6 +82,7 @@ export async function* runOperation(
           last = response.responseId;
           const { case: kind, value } = response.responseType;
           isEnded = kind === "resultComplete";
+          hasRows ||= kind === "arrowBatch";
           if (kind === "executionProgress") onProgress?.(progressOf(value.stages));
           yield response;
           unreleasedBytes += kind === "arrowBatch" ? value.data.length : 0;
@@ -109,6 +112,8 @@ export async function* runOperation(
     if (isEnded) release(session, operationId, undefined);
     else {
       const stopping = interrupt(session, operationId, { isKnown });
+      // All stages but the last have ended before the first row.
+      if (!hasRows) void cancelLateJobs(session, operationId, stopping);
       // The program may end with the error of a command, while Spark would commit it.
       if (plan.opType?.case === "command") await stopping;
       else session.send(() => stopping);
@@ -118,26 +123,29 @@ export async function* runOperation(
 
 const interruptMsMax = 3000;
 
-/** Stops an operation, and lets the server forget it. */
+/** Stops an operation, and lets the server forget it. Returns true if the server has confirmed that it was running. */
 async function interrupt(
   session: SparkSession,
   operationId: string,
   { isKnown }: { readonly isKnown: boolean },
-): Promise<void> {
+): Promise<boolean> {
   const request = {
     interruptType: InterruptType.OPERATION_ID,
     interrupt: { case: "operationId", value: operationId },
   } as const;
   const signal = deadlineSignal(interruptMsMax);
+  let wasRunning = false;
   // The interrupt can overtake the operation on the server.
   for (const delayMs of isKnown ? [0] : [0, 100, 400]) {
     if (delayMs > 0) await delay(delayMs);
     const response = await session
       .call((fields) => session.client.interrupt({ ...fields, ...request }, { signal }), signal)
       .catch(() => undefined);
-    if (response?.interruptedIds.length !== 0) break;
+    wasRunning = response !== undefined && response.interruptedIds.length > 0;
+    if (response === undefined || wasRunning) break;
   }
   release(session, operationId, undefined);
+  return wasRunning;
 }
 
 /** Returns the whole messages of an error that may come from JavaScript, because a status has only their start. */

@@ -47,6 +47,24 @@ test("a canceled query is interrupted again if the first interrupt overtakes it"
   await expect.poll(() => interruptCount).toBe(2);
 });
 
+test("before close ends the session, the id of an interrupted query is used again to cancel its late jobs", async () => {
+  const stop = new AbortController();
+  const operationIds: (string | undefined)[] = [];
+  const { spark, server } = await connected({
+    async *executePlan({ operationId }, { signal }) {
+      if (operationIds.push(operationId) > 1) throw sparkError("PARSE_SYNTAX_ERROR", "Syntax error");
+      stop.abort();
+      await once(signal, "abort");
+      yield resultComplete;
+    },
+    interrupt: () => ({ interruptedIds: ["one"] }),
+  });
+  await expect(spark.rangeFrame(1).collect({ signal: stop.signal })).rejects.toMatchObject({ code: "canceled" });
+  await spark.close();
+  expect(operationIds).toEqual([operationIds[0], operationIds[0]]);
+  expect(server.calls.lastIndexOf("executePlan")).toBeLessThan(server.calls.indexOf("releaseSession"));
+});
+
 /** Goes on behind the last response that the client has. */
 const continued: NonNullable<Service["reattachExecute"]> = async function* ({ lastResponseId }) {
   const next = lastResponseId === undefined ? 0 : Number(lastResponseId.replace("response-", "")) + 1;

@@ -45,9 +45,10 @@ const sales = [
   { shop: "north", amount: decimal("3.00") },
 ];
 
-/** A query of a few minutes. */
+/** A query that keeps two tasks busy for 90 seconds. They sleep, so a query that is left behind ends in that time on any machine. */
 const slow = (spark: Spark) =>
-  spark.sql<{ readonly n: bigint }>`SELECT count(*) AS n FROM range(0, 300000000000L, 1, 2) WHERE id % 7 = 3`;
+  spark.sql<{ readonly n: bigint }>`SELECT count(*) AS n FROM range(0, 1800, 1, 2)
+    WHERE reflect('java.lang.Thread', 'sleep', 100L) IS NULL`;
 
 function tableChecks(spark: Spark): Checks {
   const frame = () => spark.createDataFrame(sales, Sale);
@@ -210,7 +211,7 @@ function mannerChecks(spark: Spark, { address, options }: Cluster): Checks {
   const { host, port } = hostOf(address);
   /** Waits until the cluster runs nothing of this session. A query that goes on would keep the two tasks busy. */
   const expectIdle = async (): Promise<void> => {
-    assert.equal(await spark.sql`SELECT 1 AS n`.count({ timeoutMs: 20_000 }), 1);
+    assert.equal(await spark.sql`SELECT 1 AS n`.count({ timeoutMs: 60_000 }), 1);
   };
   return {
     async "a timeout, a signal and a left loop end the query on the cluster"() {
@@ -222,6 +223,11 @@ function mannerChecks(spark: Spark, { address, options }: Cluster): Checks {
       await assert.rejects(statement.collect({ timeoutMs: 1000 }), { code: "timeout" });
       await expectIdle();
       for await (const row of spark.rangeFrame(0, 50_000_000)) if (row.id === 5n) break;
+      await expectIdle();
+    },
+    async "a timeout ends a query whose first job Spark is still preparing"() {
+      for (let timeoutMs = 10; timeoutMs < 500; timeoutMs = Math.ceil(timeoutMs * 1.15))
+        await assert.rejects(slow(spark).collect({ timeoutMs }), { code: "timeout" });
       await expectIdle();
     },
     async "a result goes on after its link was lost"() {
