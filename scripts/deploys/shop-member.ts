@@ -66,9 +66,11 @@ function sell(state: Shop, client: number, count: number): readonly [number, num
 
 const initial: Shop = { stock: 0, receipts: new Map() };
 const gift = (state: Shop, client: number): readonly [number, number] => book(state, client, 0);
-const migrate = (state: Shop, from: number): void => void (state.surcharges ??= []).push(from + state.stock);
+const migrateState = (state: Shop, from: number): void => void (state.surcharges ??= []).push(from + state.stock);
 const machine =
-  version === 1 ? { initial, commands: { sell } } : { initial, commands: { sell, gift }, version, migrate };
+  version === 1
+    ? { initial, commands: { sell } }
+    : { initial, commands: { sell, gift }, codeVersion: version, migrateState };
 
 function exitWith({ message }: Error): never {
   console.error(message);

@@ -16,9 +16,9 @@ function put(state: Store, key: string, value: string, ttlMs: number): string {
 const initial: Store = { entries: new Map() };
 
 export const store = defineMachine({
-  version: 2,
+  codeVersion: 2,
   initial,
-  migrate(state, from) {
+  migrateState(state, from) {
     if (from === 1) for (const entry of state.entries.values()) entry.revision = 1;
   },
   commands: {

@@ -29,15 +29,20 @@ export function createDeployedWorkload(plant?: string): StackWorkload<Machine> {
   if (plant !== undefined && plant !== "migration-differs")
     throw new RangeError(`--plant must be migration-differs with --versions, got ${plant}`);
   let runCount = 0;
-  const migrate = (state: Shop, from: number): void => {
+  const migrateState = (state: Shop, from: number): void => {
     if (from === 1) state.sold = [plant === undefined ? state.stock.size : (runCount += 1)];
     if (from === 2) state.lastSaleMs = commandTimeMs();
   };
   const stock = new Map([[0, 5]]);
   const first = defineMachine({ initial: { stock } as Shop, commands: { sell, add } });
   const commands = { sell, add, forget };
-  const second = defineMachine({ version: 2, initial: { stock, sold: [] } as Shop, commands, migrate });
-  const third = defineMachine({ version: 3, initial: { stock, sold: [], lastSaleMs: 0 } as Shop, commands, migrate });
+  const second = defineMachine({ codeVersion: 2, initial: { stock, sold: [] } as Shop, commands, migrateState });
+  const third = defineMachine({
+    codeVersion: 3,
+    initial: { stock, sold: [], lastSaleMs: 0 } as Shop,
+    commands,
+    migrateState,
+  });
   return createTypedWorkload(third, {
     earlierVersions: [first, second],
     call: (chance) =>

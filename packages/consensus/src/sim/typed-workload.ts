@@ -52,7 +52,7 @@ export function createTypedWorkload<State extends object, Own extends Commands<S
   checkOptions("createTypedWorkload", options, { call: true, invariant: true, earlierVersions: true });
   const { call, invariant, earlierVersions = [] } = options;
   const definitions = [...earlierVersions, definition].map((one) => defineMachine(one as AnyDefinition));
-  const numbers = definitions.map(({ version = 1 }) => version);
+  const numbers = definitions.map(({ codeVersion = 1 }) => codeVersion);
   if (numbers.some((version, index) => version <= (numbers[index - 1] ?? 0)))
     throw invalidOptions(`the versions of earlierVersions and of the machine must increase, got ${numbers.join(", ")}`);
   // A command could catch an error, so the check reports it later.
@@ -93,7 +93,7 @@ export function createTypedWorkload<State extends object, Own extends Commands<S
 
 /** Returns a definition whose functions report their use of the clock and of random numbers. */
 function watchDefinition(definition: AnyDefinition, report: (violation: string) => void): AnyDefinition {
-  const { initial, commands: own, version = 1, migrate } = definition;
+  const { initial, commands: own, codeVersion = 1, migrateState } = definition;
   const watch = (subject: string, run: () => unknown): unknown =>
     watchSources(run, (source) =>
       report(`${subject} calls ${source}, whose result differs between replicas; pass it as an argument`),
@@ -104,9 +104,11 @@ function watchDefinition(definition: AnyDefinition, report: (violation: string) 
   ]);
   return {
     initial,
-    version,
+    codeVersion,
     commands: Object.fromEntries(commands) as Commands<object>,
-    ...(migrate && { migrate: (state, from) => watch("migrate", () => migrate.call(definition, state, from)) }),
+    ...(migrateState && {
+      migrateState: (state, from) => watch("migrateState", () => migrateState.call(definition, state, from)),
+    }),
   };
 }
 

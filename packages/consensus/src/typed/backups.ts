@@ -5,7 +5,7 @@ import type { CallOptions } from "../driver/replica.ts";
 import { type SeedOptions, seedStorage } from "../driver/seed-storage.ts";
 import { crc32 } from "../log/crc32.ts";
 import { decodeSnapshot, encodeChunk, encodeSnapshotEnd, encodeSnapshotHead } from "../log/snapshot-file.ts";
-import { type Commands, defineMachine, type MachineDefinition, versionOf } from "./define-machine.ts";
+import { type Commands, defineMachine, type MachineDefinition } from "./define-machine.ts";
 import { IdempotencyKeys } from "./idempotency-keys.ts";
 import { decodeImage, encodeImage, type MachineImage } from "./machine-image.ts";
 import type { TypedReplica } from "./open-typed-replica.ts";
@@ -100,8 +100,7 @@ export async function seedTypedStorage<State extends object, Own extends Command
   options: TypedSeedOptions<State, Own>,
 ): Promise<void> {
   checkOptions("seedTypedStorage", options, optionNames);
-  const { commands } = defineMachine(options?.machine);
-  const version = versionOf(options.machine);
+  const { commands, codeVersion: version = 1 } = defineMachine(options?.machine);
   const { id, storage, members, backup, state } = options;
   if ((backup === undefined) === (state === undefined))
     throw invalidOptions(`seedTypedStorage must get either backup or state, got ${backup ? "both" : "neither"}`);

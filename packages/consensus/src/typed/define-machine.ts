@@ -15,7 +15,7 @@ export type Migration<State> = { migrate(state: State, from: number): void }["mi
  * and `Uint8Array`.
  */
 export interface MachineDefinition<State extends object, Own extends Commands<State>> {
-  /** The state before the first command. It may change only with `version`. Each replica gets a copy. */
+  /** The state before the first command. It may change only with `codeVersion`. Each replica gets a copy. */
   readonly initial: State;
   /**
    * Commands are synchronous, and depend only on the state and their arguments: no clock, no randomness, no I/O. One
@@ -26,33 +26,23 @@ export interface MachineDefinition<State extends object, Own extends Commands<St
    * The version of this code, from 1 to 10 000. Default 1. Raise it when a command or the form of the state changes. The ensemble
    * switches to it once all members have it. Until then, commands must behave as before; see {@link versionInForce}.
    */
-  readonly version?: number;
+  readonly codeVersion?: number;
   /**
    * Changes a state of the version `from` into one of the version `from + 1`. At a switch, all replicas run it once for each
    * step, at the same position. It has the rules of a command.
    */
-  readonly migrate?: Migration<NoInfer<State>>;
+  readonly migrateState?: Migration<NoInfer<State>>;
 }
 
 export type AnyDefinition = MachineDefinition<object, Commands<object>>;
 
-const optionNames = { initial: true, commands: true, version: true, migrate: true };
-const numberKinds = { version: kinds.count(1, 10_000) };
+const optionNames = { initial: true, commands: true, codeVersion: true, migrateState: true };
+/** A definition may have its own members with these names. */
+const foreign = { version: { use: "codeVersion" }, migrate: { use: "migrateState" } } as const;
+const numberKinds = { codeVersion: kinds.count(1, 10_000) };
 
 function isSynchronous(value: unknown): boolean {
   return typeof value === "function" && value.constructor.name === "Function";
-}
-
-/** These problems only warn, because a definition may have its own members with these names. undefined: there is none. */
-function findVersionProblem(definition: Pick<AnyDefinition, "version" | "migrate">): string | undefined {
-  const { migrate } = definition;
-  if (migrate === undefined || isSynchronous(migrate)) return problemsOfNumbers(definition, numberKinds)[0];
-  return `migrate must be a synchronous function, got ${showValue(migrate)}`;
-}
-
-/** Returns the version of the code. It is 1 if `version` or `migrate` is invalid, so that no switch skips a migration. */
-export function versionOf(definition: Pick<AnyDefinition, "version" | "migrate">): number {
-  return findVersionProblem(definition) === undefined ? (definition.version ?? 1) : 1;
 }
 
 /**
@@ -71,8 +61,8 @@ export function versionOf(definition: Pick<AnyDefinition, "version" | "migrate">
 export function defineMachine<State extends object, Own extends Commands<State>>(
   definition: MachineDefinition<State, Own>,
 ): MachineDefinition<State, Own> {
-  checkOptions("defineMachine", definition, optionNames);
-  const { initial, commands, version = 1, migrate } = definition ?? {};
+  checkOptions("defineMachine", definition, optionNames, { foreign });
+  const { initial, commands, codeVersion = 1, migrateState } = definition ?? {};
   if (typeof initial !== "object" || initial === null)
     throw invalidOptions(`initial must be an object that commands can change, got ${showValue(initial)}`);
   if (typeof commands !== "object" || commands === null)
@@ -81,11 +71,12 @@ export function defineMachine<State extends object, Own extends Commands<State>>
     if (!isSynchronous(command))
       throw invalidOptions(`the command ${name} must be a synchronous function, got ${showValue(command)}`);
   }
-  const problem = findVersionProblem(definition);
-  if (problem !== undefined)
-    warnOnce("TUTTI_IGNORED_OPTION", `defineMachine ignores version and migrate, and uses version 1: ${problem}`);
-  else if (migrate !== undefined && version === 1)
-    warnOnce("TUTTI_IGNORED_OPTION", "defineMachine: migrate never runs, because version is 1; raise version");
+  const [problem] = problemsOfNumbers(definition, numberKinds);
+  if (problem !== undefined) throw invalidOptions(problem);
+  if (migrateState !== undefined && !isSynchronous(migrateState))
+    throw invalidOptions(`migrateState must be a synchronous function, got ${showValue(migrateState)}`);
+  if (migrateState !== undefined && codeVersion === 1)
+    warnOnce("TUTTI_IGNORED_OPTION", "defineMachine: migrateState never runs, because codeVersion is 1; raise it");
   try {
     flatten(initial);
   } catch (thrown) {

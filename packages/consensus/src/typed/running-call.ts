@@ -22,18 +22,18 @@ export function runAsCall<Result>(call: RunningCall, run: () => Result): Result 
 }
 
 /**
- * Returns the version of the machine that the ensemble runs. Call it in a command or a query. It stays below the `version` of
+ * Returns the version of the machine that the ensemble runs. Call it in a command or a query. It stays below the `codeVersion` of
  * the code until all members have that code, and commands must behave as the old version until then.
  *
  * ```ts
  * import { defineMachine, versionInForce } from "@tutti/consensus";
  *
  * const machine = defineMachine({
- *   version: 2,
+ *   codeVersion: 2,
  *   initial: { total: 0 },
  *   commands: { bill: (state, net: number) => (state.total += net * (versionInForce() < 2 ? 1.1 : 1.2)) },
  * });
- * console.log(machine.version); // => 2
+ * console.log(machine.codeVersion); // => 2
  * ```
  */
 export function versionInForce(): number {

@@ -4,7 +4,7 @@ import { formatZxid, type Zxid } from "../core/zxid.ts";
 import { crc32 } from "../log/crc32.ts";
 import { causeOf, textOf } from "./answer-format.ts";
 import { type Call, callBytesOf, decodeCall, type Rarities, type Stamp } from "./call-format.ts";
-import { type AnyDefinition, versionOf } from "./define-machine.ts";
+import type { AnyDefinition } from "./define-machine.ts";
 import { copyResult, Draft } from "./draft.ts";
 import { IdempotencyKeys } from "./idempotency-keys.ts";
 import { decodeImage, encodeImage, type Facts, type MachineImage } from "./machine-image.ts";
@@ -65,7 +65,7 @@ export class TypedMachine {
     this.#definition = definition;
     this.#listener = listener;
     this.#stopsOnDifference = stopsOnDifference;
-    this.version = versionOf(definition);
+    this.version = definition.codeVersion ?? 1;
     this.commandNames = Object.keys(definition.commands);
     this.#ownChecksum = checksumOf(encodeChunks(definition.initial));
     this.#initial = encodeChunks([this.#ownChecksum, definition.initial]);
@@ -211,7 +211,8 @@ export class TypedMachine {
     this.#checkVersion(version);
     if (initialChecksum !== undefined && initialChecksum !== this.initialChecksum) {
       const problem = "the initial state of this replica differs from the one with which the log begins";
-      const remedy = "restore it, and close each replica once; then raise version, and let migrate make the change";
+      const remedy =
+        "restore it, and close each replica once; then raise codeVersion, and let migrateState make the change";
       if (version === this.version || initial === undefined) throw failure(`${problem}; ${remedy}`);
       this.#state = unflatten(initial as Token[]);
     }
@@ -241,19 +242,22 @@ export class TypedMachine {
         : initialOfVersion !== this.#ownChecksum;
     const problem = "initial has changed, which has no effect on the stored state";
     if (hasChanged)
-      this.#listener.warn("TUTTI_DIFFERENT_STATE", `${problem}; raise version, and let migrate make the change`);
+      this.#listener.warn(
+        "TUTTI_DIFFERENT_STATE",
+        `${problem}; raise codeVersion, and let migrateState make the change`,
+      );
     else this.facts = { ...this.facts, initialOfVersion: this.#ownChecksum };
   }
 
   #migrate(state: object, draft: Draft, to: number): void {
     for (let from = this.facts.version; from < to; from += 1) {
-      const returned: unknown = this.#definition.migrate?.(state, from);
-      if (returned instanceof Promise) throw new TypeError("migrate must be synchronous, got a promise");
+      const returned: unknown = this.#definition.migrateState?.(state, from);
+      if (returned instanceof Promise) throw new TypeError("migrateState must be synchronous, got a promise");
       // An arrow function returns its last value, such as an assigned object or the result of `splice`.
       const mayBeState =
         typeof returned === "object" && returned !== null && (!Array.isArray(returned) || Array.isArray(state));
       if (mayBeState && !draft.holds(returned))
-        throw new TypeError("migrate must change the state that it gets, but it returned another object");
+        throw new TypeError("migrateState must change the state that it gets, but it returned another object");
     }
   }
 
@@ -266,8 +270,8 @@ export class TypedMachine {
   }
 
   warnOfMigration(answer: Uint8Array): void {
-    const effect = `version ${this.facts.version} stays in force, so deploy a corrected migrate`;
-    this.#listener.warn("TUTTI_OPERATION", `migrate failed: ${textOf(causeOf(answer))}; ${effect}`);
+    const effect = `version ${this.facts.version} stays in force, so deploy a corrected migrateState`;
+    this.#listener.warn("TUTTI_OPERATION", `migrateState failed: ${textOf(causeOf(answer))}; ${effect}`);
   }
 
   #rememberKey(key: string, txn: Uint8Array, answer: Uint8Array): void {

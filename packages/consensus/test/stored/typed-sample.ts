@@ -14,9 +14,9 @@ export const shelf = defineMachine({
 
 /** The second version of `shelf`. Its `mix` makes each kind of change, because the sample has the hashes of their outcomes. */
 export const secondShelf = defineMachine({
-  version: 2,
+  codeVersion: 2,
   initial: { items: new Map<string, unknown>(), times: [] as number[] },
-  migrate: (state) => void (state.times = [commandTimeMs()]),
+  migrateState: (state) => void (state.times = [commandTimeMs()]),
   commands: {
     ...shelf.commands,
     mix({ items, times }, name: string) {

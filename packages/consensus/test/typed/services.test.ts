@@ -55,7 +55,11 @@ test("a backup of a running follower starts a new ensemble, with the idempotency
 test("a plain state starts a new ensemble, which a later version migrates", async () => {
   const ensemble = new Ensemble(1);
   await seed(ensemble, 1, { state: { lines: ["a"] } });
-  const [replica] = await ensemble.deployAll({ ...journal, version: 2, migrate: ({ lines }) => void lines.push("b") });
+  const [replica] = await ensemble.deployAll({
+    ...journal,
+    codeVersion: 2,
+    migrateState: ({ lines }) => void lines.push("b"),
+  });
   await until(() => expect(readStale(replica, ({ lines }) => lines)).toEqual(["a", "b"]));
   await expect(seed(ensemble, 2, { backup: await createBackup(replica) })).rejects.toThrow("the backup's version 2");
   await expect(seed(ensemble, 2, {} as never)).rejects.toThrow("either backup or state, got neither");

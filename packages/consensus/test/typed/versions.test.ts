@@ -11,9 +11,9 @@ const first = defineMachine({
 });
 
 const second = defineMachine({
-  version: 2,
+  codeVersion: 2,
   initial: { total: 0, steps: [] as number[] },
-  migrate: (state, from) => void (state.steps = [...(state.steps ?? []), from]),
+  migrateState: (state, from) => void (state.steps = [...(state.steps ?? []), from]),
   commands: {
     bill: (state, net: number) => (state.total += versionInForce() < 2 ? net : 2 * net),
     reset: (state) => (state.total = 0),
@@ -47,7 +47,7 @@ test("new code with another initial state replays a log without a snapshot, and 
   const ensemble = new Ensemble(1);
   await (await ensemble.deployAll(first))[0].commands.bill(7);
   await ensemble.killAll();
-  const [replica] = await ensemble.deployAll({ ...second, version: 4 });
+  const [replica] = await ensemble.deployAll({ ...second, codeVersion: 4 });
   await until(() => expect(replica.status().version).toBe(4));
   expect(await replica.read((state) => [state, versionInForce()])).toEqual([{ total: 7, steps: [1, 2, 3] }, 4]);
 });
@@ -65,10 +65,10 @@ test.each([
     (state: object) => ({ ...Object.assign(state, { steps: [] }), more: 1 }),
     "must change the state that it gets",
   ],
-])("a migration that %s warns, and the code can be rolled back", async (_, migrate, reason) => {
+])("a migration that %s warns, and the code can be rolled back", async (_, migrateState, reason) => {
   const ensemble = new Ensemble(1, { closeSnapshotMs: 0 });
   await (await ensemble.deployAll(first))[0].commands.bill(1);
-  const [failing] = await ensemble.deployAll({ ...second, migrate });
+  const [failing] = await ensemble.deployAll({ ...second, migrateState });
   await until(() => expect(failing.warnings[0]).toContain(reason));
   expect(await failing.commands.bill(1)).toBe(2);
   expect(await (await ensemble.deployAll(first))[0].commands.bill(1)).toBe(3);
@@ -83,8 +83,8 @@ test("a migration may return the value of its last expression", async () => {
     (state) => (state["steps"] = [1, 2]),
     (state) => (state["steps"] as number[]).splice(0, 1),
   ];
-  const migrate = (state: Record<string, unknown>, from: number) => steps[from - 1]?.(state);
-  const [replica] = await ensemble.deployAll({ ...second, version: 5, migrate });
+  const migrateState = (state: Record<string, unknown>, from: number) => steps[from - 1]?.(state);
+  const [replica] = await ensemble.deployAll({ ...second, codeVersion: 5, migrateState });
   await until(() => expect(replica.status().version).toBe(5));
   expect(await replica.read((state) => state)).toEqual({ total: 1, byName: {}, steps: [2] });
 });
@@ -112,18 +112,23 @@ test("a changed initial state that a snapshot hides warns at each start, until i
   }
 });
 
-test.each<[object, string]>([
-  [{ version: "1.2.0" }, "version must be an integer"],
-  [{ version: 0 }, "version must be an integer"],
-  [{ version: 2, migrate: async () => undefined }, "migrate must be a synchronous function"],
-])("a definition with its own members %o warns, and runs as version 1", async (members, problem) => {
+test("a definition with its own members version and migrate warns, and runs as version 1", async () => {
+  const own = { ...first, version: 3, migrate: (state: { total: number }) => void (state.total *= 100) };
   const warnings = await collectWarnings(async () => {
     const ensemble = new Ensemble(1);
-    const [replica] = await ensemble.deployAll({ ...first, ...members });
+    const [replica] = await ensemble.deployAll(own);
     expect([await replica.commands.bill(1), replica.status().version]).toEqual([1, 1]);
     expect(await (await ensemble.deployAll(first))[0].commands.bill(1)).toBe(2);
   });
-  expect(warnings).toEqual([expect.stringContaining(problem)]);
+  expect(warnings.join()).toMatch(/codeVersion.*migrateState/s);
+});
+
+test.each<[object, string]>([
+  [{ codeVersion: "1.2.0" }, "codeVersion must be an integer"],
+  [{ codeVersion: 0 }, "codeVersion must be an integer"],
+  [{ codeVersion: 2, migrateState: async () => undefined }, "migrateState must be a synchronous function"],
+])("a definition with %o is rejected", (members, problem) => {
+  expect(() => defineMachine({ ...first, ...members })).toThrow(problem);
 });
 
 test("versionInForce throws outside a command or query", () => {
