@@ -1,5 +1,5 @@
 // The suite `macos` also runs these tests under an imitation of that system.
-import { execFileSync, spawn } from "node:child_process";
+import { spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, utimesSync, writeFileSync } from "node:fs";
@@ -107,20 +107,5 @@ describe.skipIf(process.platform !== "linux")("on Linux, an owner", () => {
     const { directory, probe } = await startOwner([], imitateSystem("virtiofs", newFolder()));
     expect(existsSync(path.join(directory, "socket"))).toBe(true);
     expect(await probe()).toEqual(["alive", "alive"]);
-  });
-
-  test("on a 9p mount has the realm of its boot, although the mount reports a local type", () => {
-    const folder = newFolder();
-    const sockets = JSON.stringify(new URL("../src/sockets/index.ts", import.meta.url));
-    const code = `const { socketRealmOf } = await import(${sockets}); console.log(socketRealmOf(process.argv[1]));`;
-    const realmAs = (type: string): string => {
-      const script = `mount -t tmpfs tmpfs "$1"; sed "s/ - tmpfs / - ${type} /" /proc/self/mountinfo > "$1/mounts"
-        mount --bind "$1/mounts" /proc/$$/mountinfo; exec "$2" --input-type=module -e "$3" "$1"`;
-      const args = ["--map-root-user", "--mount", "sh", "-ec", script, "-", folder, process.execPath, code];
-      return execFileSync("unshare", args, { encoding: "utf8" }).trim();
-    };
-    const local = socketRealmOf("/dev/shm");
-    expect(realmAs("tmpfs")).toBe(local);
-    expect(realmAs("9p")).not.toBe(local);
   });
 });

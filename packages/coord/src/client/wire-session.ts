@@ -73,6 +73,8 @@ export class WireSession {
   #decoder: FrameDecoder;
   #sasl: SaslClient | undefined;
   #isReady = false;
+  /** True from the removal of the directory until the session is used, because the program may have removed it for good. */
+  #isDormant = false;
   #stopProbe: (() => void) | undefined;
   #xid = 0;
   #cancelTimer: (() => void) | undefined;
@@ -152,6 +154,7 @@ export class WireSession {
       if (rejection !== undefined) return call.fail(...rejection);
       this.#unsent.push(call);
       if (this.#isReady) this.#sendWaiting();
+      else this.#resumeIfUsed();
     });
     this.directory?.onCall?.(reply);
     return reply;
@@ -190,9 +193,13 @@ export class WireSession {
     if (state === "expired") return ["session-expired", "the session has expired; connect again, or use renew: true"];
     const { callsMax } = this.options;
     if (this.#unsent.length + this.#sent.length < callsMax) return undefined;
-    for (const call of this.#unsent.takeAll()) if (!call.isSettled) this.#unsent.push(call);
+    this.#forgetSettled();
     const isFull = this.#unsent.length + this.#sent.length >= callsMax;
     return isFull ? ["overloaded", `too many pending calls (callsMax is ${callsMax})`] : undefined;
+  }
+
+  #forgetSettled(): void {
+    for (const call of this.#unsent.takeAll()) if (!call.isSettled) this.#unsent.push(call);
   }
 
   #sendWaiting(): void {
@@ -371,11 +378,23 @@ export class WireSession {
     this.#drop();
     if (this.directory?.startsOver() === true) {
       this.#report.vanished();
-      return this.#step({ kind: "vanished" });
+      this.#step({ kind: "vanished" });
+      this.#isDormant = true;
+      // Leases first remove their listeners and abort their reads.
+      this.#clock.soon(() => this.#resumeIfUsed());
+      return;
     }
     if (isMove) return this.#step({ kind: "moved" });
     const isUnusable = this.directory !== undefined && this.#report.judgeStorage();
     this.#step(isUnusable ? { kind: "end", state: "refused" } : { kind: "lost" });
+  }
+
+  #resumeIfUsed(): void {
+    if (!this.#isDormant) return;
+    this.#forgetSettled();
+    if (this.#unsent.length === 0 && this.events.listenerCount("state") === 0) return;
+    this.#isDormant = false;
+    this.#step({ kind: "start" });
   }
 
   #receive(chunk: Uint8Array, channel: ByteChannel): void {

@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import type { Socket } from "node:net";
 import { dirname, join } from "node:path";
+import { sharesRealmWithHost } from "@tutti/link/sockets";
 import { pause, warnLate } from "@tutti/stdx";
 import type { ResolvedConnectOptions } from "../client/connect-options.ts";
 import { CoordError } from "../coord-error.ts";
@@ -27,6 +28,7 @@ export class Membership {
   #seat: Seat;
   #isProcessKept = false;
   #needsSeat = false;
+  #hasLeft = false;
   #moving: Promise<void> | undefined;
 
   private constructor(directory: string, options: ResolvedConnectOptions, seat: Seat) {
@@ -38,7 +40,13 @@ export class Membership {
 
   /** `onWatcher` runs whenever another member looks whether this one lives. */
   static async open(directory: string, options: ResolvedConnectOptions, onWatcher: () => void): Promise<Membership> {
-    return new Membership(directory, options, await enter(directory, onWatcher));
+    const membership = new Membership(directory, options, await enter(directory, onWatcher));
+    if (sharesRealmWithHost(membership.folder)) {
+      const problem = `${directory} is on a 9p mount, so its locks exclude only the processes of this virtual machine`;
+      const remedy = "if the host or another guest uses it, too, start a server and connect by its address";
+      warnLate("TUTTI_SHARED_MOUNT", `${problem}; ${remedy}`, options.logger);
+    }
+    return membership;
   }
 
   get seat(): Seat {
@@ -54,6 +62,9 @@ export class Membership {
   startsOver(): boolean {
     if (!this.#options.renew || this.#needsSeat || this.#seat.finder.isMember) return false;
     this.#needsSeat = true;
+    // The session may never connect again, so nothing of the old seat may keep the process alive.
+    this.#seat.member.keepProcess(false);
+    void this.#seat.finder.close();
     return true;
   }
 
@@ -65,6 +76,7 @@ export class Membership {
   }
 
   async leave(): Promise<void> {
+    this.#hasLeft = true;
     await this.#moving?.catch(() => undefined);
     await vacate(this.#seat);
   }
@@ -73,7 +85,7 @@ export class Membership {
     const last = this.#seat;
     await last.finder.close();
     await pause(removalMsMax);
-    if (!existsSync(dirname(this.#directory))) throw removedErrorOf(this.folder);
+    if (this.#hasLeft || !existsSync(dirname(this.#directory))) throw removedErrorOf(this.folder);
     this.#seat = await enter(this.#directory);
     this.#needsSeat = false;
     this.keepProcess(this.#isProcessKept);

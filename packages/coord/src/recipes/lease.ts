@@ -122,7 +122,7 @@ export function createLease(session: Session, { path, czxid }: LeaseNode, onRele
       isWatched = false;
       watchOver();
     };
-    session.exists(path, { watch: watchAgain }).then(
+    session.exists(path, { watch: watchAgain, signal: controller.signal }).then(
       (stat) => {
         if (stat?.czxid !== czxid) lose("its node was deleted", session.id !== owner);
       },

@@ -112,6 +112,46 @@ describe.skipIf(process.platform === "win32").each([
     expect(await (await join(directory)).children("/")).toEqual(expect.not.arrayContaining(["old"]));
   });
 
+  test("a session with renew creates the removed directory only when it is used again", async () => {
+    const directory = newDirectory();
+    const idle = await open(directory, { renew: true });
+    const other = newDirectory();
+    const used = await open(other, { renew: true });
+    await warningsOf(async () => {
+      await createLock(idle, "/lock").acquire();
+      rmSync(directory, { recursive: true, maxRetries: 3 });
+      await expect.poll(() => idle.id).toBe(0n);
+      rmSync(other, { recursive: true, maxRetries: 3 });
+      await expect.poll(() => used.id).toBe(0n);
+      await used.create("/node");
+      await idle.close();
+    });
+    expect([existsSync(directory), existsSync(other)]).toEqual([false, true]);
+  });
+
+  test("a session with renew that is closed before it has moved does not create the directory", async () => {
+    const directory = newDirectory();
+    const session = await open(directory, { renew: true });
+    await warningsOf(async () => {
+      session.events.on("state", ({ to }) => void (to === "connecting" && setImmediate(() => void session.close())));
+      rmSync(directory, { recursive: true, maxRetries: 3 });
+      await expect.poll(() => session.state).toBe("closed");
+      await session.close();
+    });
+    expect(existsSync(directory)).toBe(false);
+  });
+
+  test("a listener of a session with renew learns of the new session without a call", async () => {
+    const directory = newDirectory();
+    const session = await open(directory, { renew: true });
+    const states: string[] = [];
+    session.events.on("state", ({ to }) => states.push(to));
+    await warningsOf(async () => {
+      rmSync(directory, { recursive: true, maxRetries: 3 });
+      await expect.poll(() => states.slice(-3)).toEqual(["expired", "connecting", "connected"]);
+    });
+  });
+
   test("a write that meets the removal fails, and is not repeated in the new tree", async () => {
     const directory = newDirectory();
     const session = await open(directory, { renew: true });
@@ -129,9 +169,21 @@ describe.skipIf(process.platform === "win32")("files that others remove or copy"
     const session = await join(directory, { renew: true });
     await warningsOf(async () => {
       rmSync(path.dirname(directory), { recursive: true });
-      await expect.poll(() => session.state).toBe("refused");
+      await expect(session.exists("/")).rejects.toMatchObject({ code: "storage-foreign" });
     });
+    expect(session.state).toBe("refused");
     expect(existsSync(path.dirname(directory))).toBe(false);
+  });
+
+  test("a process ends without close after it has removed the directory of its session with renew", () => {
+    const directory = newDirectory();
+    const coord = JSON.stringify(new URL("../../src/index.ts", import.meta.url));
+    const code = `const session = await (await import(${coord})).connect({ directory: process.argv[1] }, { renew: true });
+      await session.create("/node");
+      (await import("node:fs")).rmSync(process.argv[1], { recursive: true });`;
+    const args = ["--conditions=@tutti/source", "--no-warnings", "--input-type=module", "-e", code, directory];
+    execFileSync(process.execPath, args, { timeout: 30_000 });
+    expect(existsSync(directory)).toBe(false);
   });
 
   test.each([/\.host$/, /host.[\da-f]{32}$/])(
@@ -170,6 +222,24 @@ describe.skipIf(process.platform === "win32")("files that others remove or copy"
     await original.close();
     expect(await (await join(`${directory}-copy`)).getAs("/node", text)).toBe("copied");
   });
+});
+
+test.skipIf(process.platform !== "linux")("a member on a 9p mount warns, and has the realm of 0.1.5", () => {
+  const coord = JSON.stringify(new URL("../../src/index.ts", import.meta.url));
+  const code = `process.on("warning", ({ code }) => console.log(code));
+    const session = await (await import(${coord})).connect({ directory: process.argv[1] });
+    const names = (await import("node:fs")).readdirSync(process.argv[1] + "/tutti-coord");
+    await session.close();
+    console.log(names.find((name) => /^[0-9a-f]{32}$/.test(name)).slice(0, 8));`;
+  const outputOn = (type: string): string[] => {
+    const script = `mkdir -p "$1"; mount -t tmpfs tmpfs "$1"; sed "s/ - tmpfs / - ${type} /" /proc/self/mountinfo > "$1/mounts"
+      mount --bind "$1/mounts" /proc/$$/mountinfo; exec "$2" --conditions=@tutti/source --no-warnings --input-type=module -e "$3" "$1"`;
+    const args = ["--map-root-user", "--mount", "sh", "-ec", script, "-", newDirectory(), process.execPath, code];
+    return execFileSync("unshare", args, { encoding: "utf8" }).trim().split("\n").toSorted();
+  };
+  const [localRealm, ...warnings] = outputOn("tmpfs");
+  expect(warnings).toEqual([]);
+  expect(outputOn("9p")).toEqual([localRealm, "TUTTI_SHARED_MOUNT"]);
 });
 
 describe.skipIf(process.platform !== "linux")("after a removal on Linux", () => {

@@ -4,4 +4,4 @@ export { listenOn } from "./listen-on.ts";
 export { loadTls } from "./load-tls.ts";
 export { boundNameOf, connectInDirectory, listenInDirectory, listenWithoutFile } from "./local-socket.ts";
 export { connectToOwner, type Liveness, probeOwner } from "./probe-owner.ts";
-export { shortHashOf, socketRealmOf } from "./socket-realm.ts";
+export { sharesRealmWithHost, shortHashOf, socketRealmOf } from "./socket-realm.ts";

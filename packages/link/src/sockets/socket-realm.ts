@@ -49,24 +49,31 @@ function describeRealm(folder: string): string {
   const { type } = statfsSync(folder);
   if (process.platform !== "linux")
     return type === statfsSync("/").type ? "local" : `${hostname()} ${realpathSync(folder)}`;
-  const { dev } = statSync(folder);
-  if (Object.values(localTypes).includes(type >>> 0) && !isPlan9Mount(dev)) return "local";
-  return `${readBootId()} ${dev}`;
+  return isLocalType(type) ? "local" : `${readBootId()} ${statSync(folder).dev}`;
+}
+
+function isLocalType(type: number): boolean {
+  return Object.values(localTypes).includes(type >>> 0);
 }
 
 function readBootId(): string {
   return readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim();
 }
 
-/** True for a 9p mount of a virtual machine, for which `statfs` reports the type of the host's file system. */
-function isPlan9Mount(device: number): boolean {
-  // A mount without a disk has the major number 0.
-  if ((device & 0xf_ff00) !== 0) return false;
-  const minor = (device & 0xff) | ((device >>> 12) & 0xf_ff00);
+/**
+ * True for a 9p mount of a virtual machine that reports the type of the host's file system, so that guest and host have one realm.
+ * Another realm would reject the processes of 0.1.5, and the files that killed processes have left before a reboot.
+ */
+export function sharesRealmWithHost(folder: string): boolean {
   try {
+    if (process.platform !== "linux" || !isLocalType(statfsSync(folder).type)) return false;
+    const device = statSync(folder).dev;
+    // A mount without a disk has the major number 0.
+    if ((device & 0xf_ff00) !== 0) return false;
+    const minor = (device & 0xff) | ((device >>> 12) & 0xf_ff00);
     return new RegExp(`^\\d+ \\d+ 0:${minor} .* - 9p `, "m").test(readFileSync("/proc/self/mountinfo", "utf8"));
   } catch {
-    // A sandbox may have no /proc.
+    // A sandbox may have no /proc, or the folder was just removed.
     return false;
   }
 }

@@ -33,7 +33,7 @@ export type LifeInput =
   | { readonly kind: "tick" }
   /** The channel is lost, but the state stays `connected`, because the next host of the directory continues the session. */
   | { readonly kind: "moved" }
-  /** The channel is lost, and the session has vanished with its shared directory. */
+  /** The channel is lost, and the session has vanished with its shared directory. The next session waits for `start`. */
   | { readonly kind: "vanished" }
   /** The session may end before its timeout. */
   | { readonly kind: "doubt" }
@@ -227,7 +227,7 @@ export class ConnectionLife {
       case "tick":
         return this.#tick(monotonicMs);
       case "vanished":
-        return this.#expire(monotonicMs);
+        return this.#endSession();
       case "doubt":
         if (!this.#hasSession) return [];
         return [...this.#become("uncertain"), { kind: "drop" }, ...this.#lost(monotonicMs)];
@@ -403,6 +403,11 @@ export class ConnectionLife {
   }
 
   #expire(monotonicMs: number): LifeEffect[] {
+    const effects = this.#endSession();
+    return this.#options.renew ? [...effects, ...this.#dial(monotonicMs)] : effects;
+  }
+
+  #endSession(): LifeEffect[] {
     const effects: LifeEffect[] = [...this.#become("expired"), { kind: "interrupt" }];
     if (!this.#options.renew) {
       this.#phase = { kind: "over" };
@@ -414,6 +419,7 @@ export class ConnectionLife {
     // A new session has seen no zxid yet. With the old one, a server that lost its data would refuse the client.
     this.#lastZxid = 0n;
     this.#attempts = 0;
-    return [...effects, ...this.#become("connecting"), ...this.#dial(monotonicMs)];
+    this.#phase = { kind: "idle" };
+    return [...effects, ...this.#become("connecting")];
   }
 }
