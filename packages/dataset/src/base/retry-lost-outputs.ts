@@ -1,4 +1,4 @@
-import { RuntimeError } from "@tutti/runtime";
+import { isRuntimeError } from "./dataset-error.ts";
 
 const attemptsMax = 4;
 
@@ -12,7 +12,7 @@ export async function retryLostOutputs<T>(work: () => Promise<T>, mayRepeat: () 
       if (
         attempt === attemptsMax ||
         !mayRepeat() ||
-        !errors.some((one) => one instanceof RuntimeError && one.code === "kept-lost")
+        !errors.some((one) => isRuntimeError(one) && one.code === "kept-lost")
       )
         throw thrown;
     }

@@ -1,13 +1,6 @@
-import {
-  RuntimeError,
-  type AnyFunction,
-  type JobGraph,
-  type RunOptions,
-  type Stage,
-  type StageInput,
-} from "@tutti/runtime";
+import { type AnyFunction, type JobGraph, type RunOptions, type Stage, type StageInput } from "@tutti/runtime";
 import { assert } from "@tutti/stdx";
-import { DatasetError } from "../base/dataset-error.ts";
+import { DatasetError, isRuntimeError } from "../base/dataset-error.ts";
 import { jobLabel } from "../base/job-label.ts";
 import { addNotes } from "../rdd/accumulator.ts";
 import { identityLists } from "../rdd/partition-lists.ts";
@@ -148,7 +141,7 @@ export async function repeatIfLost<T>(run: () => Promise<T>): Promise<T> {
     try {
       return await run();
     } catch (thrown) {
-      const isLost = thrown instanceof RuntimeError && thrown.code === "kept-lost";
+      const isLost = isRuntimeError(thrown) && thrown.code === "kept-lost";
       if (!isLost || attempt === attemptsMax) throw DatasetError.from(thrown);
     }
   }
