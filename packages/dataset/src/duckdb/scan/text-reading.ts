@@ -31,6 +31,7 @@ export function readingOf(scan: ScanNode, column: string, whole?: DataType): Jso
       isGuessed,
       isJson: format === "json",
       isLenient,
+      isTolerant: isTolerant(scan),
     },
     checksShapes: options["mode"] === "dropMalformed",
     fail: isTolerant(scan)

@@ -1,7 +1,9 @@
 import { pipeline, Readable, type Transform } from "node:stream";
 import { constants, createGunzip, createZstdDecompress, type ZlibOptions } from "node:zlib";
+import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
-import { baseName } from "../../files/location.ts";
+import { hideSecrets } from "../../base/hide-secrets.ts";
+import { baseName, plainName } from "../../files/location.ts";
 import { chunkBytes, chunksOf, chunksOfWhole, openReader, type OpenFile } from "../../files/read-file.ts";
 import { zstdFrames } from "../../files/zstd-frames.ts";
 
@@ -60,6 +62,9 @@ async function* decompressed(
   }
 }
 
+/** The first byte of a gzip member. */
+const memberStart = 0x1f;
+
 interface GunzipOptions {
   readonly open?: OpenFile;
   readonly zlib?: ZlibOptions;
@@ -67,7 +72,7 @@ interface GunzipOptions {
   readonly onPadding?: (() => void) | undefined;
 }
 
-/** Decompresses a `.gz` file. Node.js stops without an error at a zero byte after a member, so this checks that no data follows. */
+/** Decompresses a `.gz` file. Node.js stops without an error at a zero byte after a member, so this checks what follows. */
 async function* gunzipped(
   path: string,
   { open = openReader, zlib = { chunkSize: chunkBytes }, onPadding }: GunzipOptions,
@@ -83,12 +88,22 @@ async function* gunzipped(
   yield* inflated(counted(), gunzip, path);
   const end = gunzip.bytesWritten;
   if (end === readBytes) return;
+  const remedy = "write or copy it again";
   const file = await open(path);
   try {
     for await (const chunk of chunksOf(file, end, Infinity)) {
       if (chunk.equals(Buffer.alloc(chunk.length))) continue;
-      const what = `data follows the zero bytes at offset ${end}, so the compressed file is damaged`;
-      throw new DatasetError("unreadable", `cannot read ${path}: ${what}; write or copy it again`);
+      const what = `data follows the zero bytes at offset ${end}`;
+      if (chunk.find((byte) => byte !== 0) === memberStart)
+        throw new DatasetError(
+          "unreadable",
+          `cannot read ${path}: ${what}, so the compressed file is damaged; ${remedy}`,
+        );
+      warnOnce(
+        "TUTTI_UNCLEAR_TABLE",
+        hideSecrets(`${plainName(path)}: ${what}, and is not read; if it is no trailer, ${remedy}`),
+      );
+      break;
     }
   } finally {
     await file.close();

@@ -22,6 +22,8 @@ export interface TextRule {
   readonly isJson: boolean;
   /** True if a pattern does not exclude ISO 8601, and a timestamp may be a date. Inference accepts both. */
   readonly isLenient?: boolean;
+  /** True if a malformed value becomes NULL, or drops its row. */
+  readonly isTolerant?: boolean;
 }
 
 /** Returns SQL that is NULL if the string has no value. */
@@ -154,7 +156,8 @@ export function encodeText(sql: string, type: DataType, format: TextFormat): str
 export function decodeText(text: string, type: DataType, rule: TextRule): string {
   const { format, isGuessed, isLenient = false } = rule;
   if (isNumeric(type) && !isGuessed) return decodePlain(withoutSymbols(text, format), type, rule);
-  if (type.kind === "double" && !rule.isJson && format.decimal === "," && format.thousands === "")
+  const hasCommas = !rule.isJson && format.decimal === "," && format.thousands === "";
+  if (type.kind === "double" && hasCommas && rule.isTolerant !== true)
     return `coalesce(${decodePlain(text, type, rule)}, ${castIfMatches(`trim(${text})`, clearPointPattern, type)})`;
   if (!isMoment(type)) return decodePlain(text, type, rule);
   const parse = (own: string): string =>

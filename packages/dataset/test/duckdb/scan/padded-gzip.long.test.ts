@@ -2,6 +2,7 @@ import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { gzipSync } from "node:zlib";
 import { expect, test } from "vitest";
+import { collectWarnings } from "../../collect-warnings.ts";
 import { openWithFolder } from "../../open-with-folder.ts";
 
 const { tutti, directory } = await openWithFolder();
@@ -25,3 +26,11 @@ test.each([512, 3_000_000])(
     await expect(tutti.read.csv(file).count()).rejects.toThrow("[unreadable]");
   },
 );
+
+test("other data after zero bytes is ignored with a warning, because it may be a trailer", async () => {
+  const file = path.join(directory, "signed.csv.gz");
+  await writeFile(file, Buffer.concat([first, Buffer.alloc(512), Buffer.from("SIGNATURE")]));
+  const { result, warnings } = await collectWarnings(() => tutti.textFile(file).count());
+  expect(result).toBe(2001);
+  expect(warnings).toEqual([expect.stringContaining("data follows the zero bytes")]);
+});

@@ -99,6 +99,11 @@ test("after decimal commas, a point that cannot separate thousands is a decimal 
   expect(rows.map(({ v }) => v)).toEqual([1.5, 1.0767, -2.25]);
 });
 
+test("in a tolerant mode, a point after decimal commas is a malformed value", async () => {
+  const rows = await csv("k;v\na;1,5\nb;3.12\n", { decimal: ",", mode: "permissive" }).collect();
+  expect(rows.map(({ v }) => v)).toEqual([1.5, null]);
+});
+
 test("an impossible date stays a malformed value in a column of dates", async () => {
   const frame = csv("day\n31.01.2024\n30.02.2024\n", { dateFormat: "d.M.yyyy" });
   await expect(frame.collect()).rejects.toThrow('cannot parse "30.02.2024" as date');
