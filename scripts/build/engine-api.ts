@@ -16,7 +16,7 @@ const moduleForms: readonly (readonly [written: RegExp, original: string])[] = [
   [/^exports\.(\w+) = \1;$/gm, "export { $1 };"],
   [/^exports\.(\w+) = /gm, "export const $1 = "],
   [/\bexports\.(?=\w)/g, ""],
-  // `createVector` registers itself when it is loaded, to avoid a cycle. Late files need no such order, and run only for a name.
+  // `createVector` registers itself when it is loaded, to avoid a cycle. Late code needs no such order, and runs only for a name.
   [/^require\("\.\/createVector"\);$/m, ""],
   [/^vectorRegistry_1\.vectorRegistry\.create = createVector;$/m, "export { createVector };"],
   [

@@ -1,2 +1,2 @@
-// The build writes this module under another name, with a factory for each source file.
+// The build writes this module under another name, with a factory for each part of a chunk.
 export const factories: readonly import("./late-loader.cjs").Factory[];

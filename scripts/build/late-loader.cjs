@@ -1,21 +1,23 @@
 // @ts-check
-// Runs the source files of a package at their first use. The build copies this file beside the chunk whose files it loads.
+// Runs the declarations of a package at their first use. The build copies this file beside the chunk whose parts it loads.
 "use strict";
 
 /** @typedef {{ readonly v: unknown }} Reference */
 /** @typedef {Readonly<Record<string, unknown>>} Exports */
-/** @typedef {(late: (file: number, name: string) => Reference, outer: readonly Reference[]) => Exports} Factory */
+/** @typedef {(late: (part: number, position?: number) => Reference, outer: readonly Reference[]) => readonly unknown[]} Factory */
 
 /**
  * @typedef {object} Layout
- * @property {string} name The module with a factory for each file. This name also follows the last factory.
- * @property {readonly (readonly [line: number, start: number, end: number])[]} places Of the factories in that module, in bytes.
+ * @property {string} name The module with a factory for each part. This name follows the last factory, and the table of places follows it.
  * @property {number} nameStart
- * @property {Readonly<Record<string, readonly string[]>>} builtins The names that the files import from slow modules of Node.js.
+ * @property {Readonly<Record<string, readonly string[]>>} builtins The names that the parts import from slow modules of Node.js.
  * @property {readonly (() => unknown)[]} outer What only the chunk can evaluate: its imports, `import()` and `import.meta`.
  */
 
-/** A name from outside a file. The members with symbols let a function that uses it travel to another thread. */
+/** The table has the line, the first byte and the end of each factory, as numbers of this width. */
+const placeDigits = 8;
+
+/** A name from outside a part. The members with symbols let a function that uses it travel to another thread. */
 class Outer {
   /** @param {() => unknown} read */
   constructor(read) {
@@ -36,7 +38,7 @@ class Outer {
   }
 }
 
-/** An export of another file. It never changes, so it becomes a plain property. */
+/** A name of another part. It never changes, so it becomes a plain property. */
 class Late extends Outer {
   /** @override */
   get v() {
@@ -54,9 +56,9 @@ for (const { prototype } of [Outer, Late]) Object.defineProperty(prototype, "__e
  * if its packages are replaced, or if it loses the right to read them. undefined: the module must be required as a whole.
  *
  * @param {Layout} layout
- * @returns {((file: number) => Factory) | undefined}
+ * @returns {((part: number) => Factory) | undefined}
  */
-function readFactories({ name, places, nameStart }) {
+function readFactories({ name, nameStart }) {
   try {
     const { runInThisContext } = process.getBuiltinModule("node:vm");
     // jest and the vm pools of vitest run us in a context of their own. Node.js knows only the source maps of modules.
@@ -65,9 +67,12 @@ function readFactories({ name, places, nameStart }) {
     const bytes = process.getBuiltinModule("node:fs").readFileSync(filename);
     // A patch or other line ends have moved the factories.
     if (bytes.toString("utf8", nameStart, nameStart + name.length) !== name) return undefined;
-    return (file) => {
-      const [lineOffset, start, end] = /** @type {Layout["places"][number]} */ (places[file]);
-      return runInThisContext(bytes.toString("utf8", start, end), { filename, lineOffset });
+    const places = bytes.toString("latin1", nameStart + name.length);
+    /** @type {(index: number) => number} */
+    const place = (index) => Number(places.slice(index * placeDigits, (index + 1) * placeDigits));
+    return (part) => {
+      const text = bytes.toString("utf8", place(3 * part + 1), place(3 * part + 2));
+      return runInThisContext(`(${text})`, { filename, lineOffset: place(3 * part) });
     };
   } catch {
     // We are part of a user's bundle.
@@ -102,17 +107,17 @@ exports.openFiles = (layout) => {
   // Bundlers follow this `require`.
   const factories = compile === undefined ? require("./late-factories.cjs").factories : [];
   const outer = layout.outer.map((read) => new Outer(read));
-  /** @type {(Exports | undefined)[]} */
-  const loaded = layout.places.map(() => undefined);
+  /** @type {Record<number, readonly unknown[]>} */
+  const loaded = {};
+  /** @type {Record<number, Reference[]>} */
+  const references = {};
 
-  /** @type {(file: number, name: string) => unknown} Returns an export of a file. */
-  const use = (file, name) => {
-    loaded[file] ??= (compile?.(file) ?? /** @type {Factory} */ (factories[file]))(late, outer);
-    return loaded[file][name];
-  };
+  /** @type {(part: number, position?: number) => unknown} Returns the value of a name of a part. */
+  const use = (part, position = 0) =>
+    (loaded[part] ??= (compile?.(part) ?? /** @type {Factory} */ (factories[part]))(late, outer))[position];
 
-  /** @type {(file: number, name: string) => Reference} Returns a reference that calls `use` when it is read. */
-  const late = (file, name) => new Late(() => use(file, name));
+  /** @type {(part: number, position?: number) => Reference} Returns a reference that calls `use` when it is read. */
+  const late = (part, position = 0) => ((references[part] ??= [])[position] ??= new Late(() => use(part, position)));
 
   return { use, late, builtin: openBuiltins(layout.builtins, compile !== undefined) };
 };

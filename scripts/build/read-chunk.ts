@@ -14,7 +14,6 @@ export interface Mention {
 
 /** The part of a chunk that comes from one source file. */
 export interface ChunkFile {
-  readonly index: number;
   readonly name: string;
   /** Without imports and exports. */
   readonly statements: AnyNode[];
@@ -49,7 +48,7 @@ export function readChunk(text: string): Chunk {
     else if (node.type === "ExportNamedDeclaration") {
       for (const { exported, local } of node.specifiers) exports.set(nameOf(exported), nameOf(local));
     } else {
-      if (nextName !== undefined) files.push({ index: files.length, name: nextName, statements: [] });
+      if (nextName !== undefined) files.push({ name: nextName, statements: [] });
       nextName = undefined;
       files.at(-1)?.statements.push(node);
     }
@@ -60,6 +59,13 @@ export function readChunk(text: string): Chunk {
 /** Returns the name of an identifier. Empty: the node is none. */
 export function nameOf(node: AnyNode): string {
   return node.type === "Identifier" ? node.name : "";
+}
+
+export function isCalled({ node, parent }: Mention): boolean {
+  return (
+    (parent.type === "CallExpression" && parent.callee === node) ||
+    (parent.type === "TaggedTemplateExpression" && parent.tag === node)
+  );
 }
 
 /** Returns the names that a top-level statement declares. */

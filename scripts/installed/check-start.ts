@@ -134,14 +134,14 @@ await tally.check("a running program does not notice that a test replaces the fu
   assert.equal(run(`${imports}${growingProgram}await first(); ${mock} await rest();`), expected);
 });
 
-await tally.check("every file can run, in any order", () => {
+await tally.check("every part can run, in any order", () => {
   for (const name of ["runtime", "dataset"]) {
     const chunk = path.relative(project.folder, factoriesOf(name)).replaceAll("\\", "/").replace("_files.cjs", ".js");
-    const fileCount = readFileSync(factoriesOf(name), "utf8").match(/^\(function \(\$late, \$outer\)/gm)?.length ?? 0;
-    assert.ok(fileCount > 100);
+    const partCount = readFileSync(factoriesOf(name), "utf8").match(/^function \(\$, \$\$\)/gm)?.length ?? 0;
+    assert.ok(partCount > 100);
     run(`import addon from "@duckdb/node-bindings"; import { giveAddon, use } from "./${chunk}";
 giveAddon(addon);
-for (let file = ${fileCount - 1}; file >= 0; file -= 1) use(file, "");`);
+for (let part = ${partCount - 1}; part >= 0; part -= 1) use(part);`);
   }
 });
 

@@ -11,18 +11,18 @@ await tutti.close();`;
 
 /** Raise a bound only for code that the program needs. ARCHITECTURE says what may run at the start. */
 export const startPrograms: Readonly<Record<string, StartProgram>> = {
-  "an import of dataset": { kilobytesMax: 300, code: 'import "@tutti/dataset";' },
+  "an import of dataset": { kilobytesMax: 160, code: 'import "@tutti/dataset";' },
   "a sum of a CSV file": {
-    kilobytesMax: 1350,
+    kilobytesMax: 980,
     code: frames('await tutti.read.csv("orders.csv").groupBy("shop").agg((c) => ({ sum: sum(c.amount) })).collect()'),
   },
-  "Spark SQL": { kilobytesMax: 1500, code: frames('await tutti.sparkSql("select max(id) from range(9)").collect()') },
+  "Spark SQL": { kilobytesMax: 1060, code: frames('await tutti.sparkSql("select max(id) from range(9)").collect()') },
   "an RDD": {
-    kilobytesMax: 950,
+    kilobytesMax: 780,
     code: frames("await tutti.range(9).map((x) => [x % 2, x]).reduceByKey(Math.max).count()"),
   },
   "a call by exportOf": {
-    kilobytesMax: 280,
+    kilobytesMax: 200,
     code: `import { createExecutor, exportOf } from "@tutti/runtime";
 const executor = createExecutor({ threads: 1 });
 await executor.submit(exportOf(new URL("double.mjs", import.meta.url), "double"), 1);

@@ -2,7 +2,9 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { scaledSeeds } from "@tutti/testkit";
 import { build } from "esbuild";
+import fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
 import { lateFiles } from "../build/late-files.ts";
 
@@ -37,7 +39,7 @@ async function run(sources: Record<string, string>, program: string, { isLate = 
   return stdout + stderr;
 }
 
-test("a file runs once, at the first use of one of its names", async () => {
+test("a declaration runs once, at the first use of its name", async () => {
   const sources = {
     "index.ts": 'import { next } from "./count.ts"; export const count = () => next();',
     "count.ts": "let last = Number(globalThis.start); export const next = () => (last += 1);",
@@ -45,7 +47,66 @@ test("a file runs once, at the first use of one of its names", async () => {
   expect(await run(sources, "globalThis.start = 4; console.log(all.count(), all.count());")).toBe("5 6\n");
 });
 
-test("a file that reads a global which tests replace runs at the import", async () => {
+test("a function does not run the other declarations of its file", async () => {
+  const sources = {
+    "index.ts": 'import { one, table } from "./parts.ts"; export const first = () => one(), second = () => table;',
+    "parts.ts": 'export const table = [globalThis.say("table")]; export function one() { return 1 }',
+  };
+  expect(await run(sources, "globalThis.say = console.log; say(all.first()); all.second();")).toBe("1\ntable\n");
+});
+
+test("a file with a statement that declares nothing runs whole", async () => {
+  const sources = {
+    "index.ts": 'import { size } from "./table.ts"; export const count = () => size();',
+    "table.ts": "const table = new Set(); export function size() { return table.size } table.add(1);",
+  };
+  expect(await run(sources, "console.log(all.count());")).toBe("1\n");
+});
+
+/** Returns files whose declarations use earlier ones at once, and any of their file later. Some are too long to join their user. */
+function generatedSources(seed: number): Record<string, string> {
+  const draws = fc.sample(fc.noBias(fc.nat()), { seed, numRuns: 2000 });
+  const below = (count: number) => draws.pop()! % count;
+  const sources: Record<string, string> = {};
+  const shared: string[] = [];
+  const imports: string[] = [];
+  for (let file = 0; file < 12; file += 1) {
+    const names = Array.from({ length: 8 }, (_, index) => `f${file}x${index}`);
+    const call = (among: readonly string[]) => (among.length === 0 ? "1" : `${among[below(among.length)]}(depth - 1)`);
+    const lines = names.map((name, index) => {
+      const padding = `${JSON.stringify("é".repeat(below(2) * 500))}.length`;
+      const body = `depth <= 0 ? ${padding} : ${call(names)} + 3 * ${call([...shared, ...names.slice(0, index)])}`;
+      const early = `Math.min(0, ${call(shared).replace("depth - 1", "0")})`;
+      const forms = [
+        `export function ${name}(depth) { return ${body} }`,
+        `export function ${name}(depth) { return depth <= 0 ? ${padding} : ${call(names.slice(0, index))} }`,
+        `export function ${name}(depth) { count${file} += depth; return ${body} }`,
+        `export function ${name}(depth) { return count${file} + (${body}) }`,
+        `const ${name}Value = ${early}; export const ${name} = (depth) => ${name}Value + (${body});`,
+        `class ${name}Class { get(depth) { return ${body} } } export const ${name} = (depth) => new ${name}Class().get(depth);`,
+      ];
+      return forms[below(forms.length)];
+    });
+    const exported = names.filter(() => below(2) === 0);
+    sources[`${file}.ts`] = [...imports, `let count${file} = 0;`, ...lines].join("\n");
+    imports.push(`import { ${exported.join()} } from "./${file}.ts";`);
+    shared.push(...exported);
+  }
+  const reexports = imports.filter((_, index) => index % 3 === 0).map((line) => line.replace("import", "export"));
+  const calls = shared.toSorted(() => below(3) - 1).map((name) => `${name}(3)`);
+  sources["index.ts"] = [...imports, ...reexports, `export const results = () => [${calls.join()}];`].join("\n");
+  return sources;
+}
+
+test.each(scaledSeeds(3))("generated sources have the results of the plain build, with seed %i", async (seed) => {
+  const sources = generatedSources(seed);
+  const program = "console.log(all.results().join());";
+  const plain = await run(sources, program, { isLate: false });
+  expect(plain).toMatch(/^\d+(?:,\d+){20,}\n$/);
+  expect(await run(sources, program)).toBe(plain);
+});
+
+test("a declaration that reads a global which tests replace runs at the import", async () => {
   const sources = {
     "index.ts": 'import { real } from "./timer.ts"; export const timer = () => real;',
     "timer.ts": "export const real = setTimeout;",
