@@ -1,7 +1,7 @@
 // The engine plans the checked conversion of a column in more than a millisecond, and that of many columns in quadratic time.
-import { decodeText, isFilled } from "../../plan/codecs/text-codec.ts";
+import { decodeText, doublePattern, isFilled } from "../../plan/codecs/text-codec.ts";
 import { typeText, type DataType } from "../../plan/data-type.ts";
-import { sqlText } from "../../plan/functions/sql-type.ts";
+import { sqlText, sqlType } from "../../plan/functions/sql-type.ts";
 import type { ScanNode } from "../../plan/plan-node.ts";
 import { badValueStart } from "./read-error.ts";
 import { readingOf } from "./text-reading.ts";
@@ -22,7 +22,7 @@ export interface SpelledColumn {
 }
 
 /**
- * Converts all columns of a type as one list. Returns the relation with those lists, and the SQL of each column in it. A value that does not
+ * Converts all columns of a type as one list, or checks them as one string if they are proven. Returns the relation with those lists, and the SQL of each column in it. A value that does not
  * fit still fails only a query that uses it.
  */
 export function convertAsLists(
@@ -34,9 +34,15 @@ export function convertAsLists(
   const guess = file.isGuessed ? "column" : undefined;
   const lists: string[] = [];
   const items: string[] = [];
+  const guards: string[] = [];
   const values = new Map<string, string>();
   for (const same of Map.groupBy(columns, ({ type, isProven }) => `${typeText(type)} ${isProven}`).values()) {
     const { type, isProven } = same[0] as SpelledColumn;
+    if (isProven && fail !== undefined && file.format.decimal === "." && file.format.thousands === "") {
+      guards.push(guardOf(same, scan));
+      for (const { name, sql } of same) values.set(name, `TRY_CAST(${sql} AS ${sqlType(type)})`);
+      continue;
+    }
     const list = `tutti_list${lists.length}`;
     const each = (body: string): string => `list_transform(${list}, lambda tutti_w, tutti_i: ${body})`;
     const value = decodeText("tutti_w", type, file);
@@ -56,6 +62,15 @@ export function convertAsLists(
       values.set(name, failsInColumn ? `coalesce(${element}, error(${list}e[${index + 2}]))` : element);
     }
   }
-  const rows = `(SELECT *, ${items.join(", ")} FROM (SELECT *, ${lists.join(", ")} FROM ${relation}))`;
-  return { rows, values };
+  const checked = guards.length === 0 ? relation : `(FROM ${relation} WHERE ${guards.join(" AND ")})`;
+  const rows = `(SELECT *, ${items.join(", ")} FROM (SELECT *, ${lists.join(", ")} FROM ${checked}))`;
+  return { rows: lists.length === 0 ? checked : rows, values };
+}
+
+/** Returns a condition that fails unless proven numbers of one type still have a spelling for which the engine's cast is exact. */
+function guardOf(columns: readonly SpelledColumn[], { paths }: ScanNode): string {
+  const number = columns[0]?.type.kind === "long" ? "0|-?[1-9][0-9]{0,18}" : doublePattern;
+  const row = `concat_ws(chr(1), ${columns.map(({ sql }) => sql).join(", ")})`;
+  const message = `tutti:unreadable:${paths.join(", ")}\nthe file has changed while it was read\nread it again`;
+  return `CASE WHEN regexp_full_match(${row}, '(${number})?(\\x01(${number})?)*') THEN true ELSE error(${sqlText(message)}) END`;
 }

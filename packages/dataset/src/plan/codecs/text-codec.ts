@@ -210,7 +210,7 @@ function numberSql(text: string, { decimal, thousands }: TextFormat): string {
   return decimal === "." ? sql : `translate(${sql}, ${sqlText(`.${decimal}`)}, '?.')`;
 }
 
-const doublePattern =
+export const doublePattern: string =
   "-?(0|[1-9][0-9]{0,14})?(\\.[0-9]+)?|-?[0-9](\\.[0-9]+)?[eE][+-][0-9]{1,3}|-?[0-9]\\.[0-9]+[eE][0-9]{1,3}|(?i:nan|[+-]?inf(inity)?)";
 /** A point that cannot separate thousands. Inference accepts it after decimal commas. */
 const clearPointPattern = "-?(0|[1-9][0-9]{0,14})\\.([0-9]{1,2}|[0-9]{4,})";
