@@ -1,4 +1,5 @@
 import type { QueryRun } from "../../frame/session/frame-engine.ts";
+import type { ScanNode } from "../../plan/plan-node.ts";
 import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { mayRewrite, rewritePlan } from "../../plan/rewrites/rewrite-plan.ts";
 import type { EngineConnection } from "../connection/engine-connection.ts";
@@ -9,6 +10,7 @@ import { batchesOf, openQuery } from "../connection/read-chunks.ts";
 import { InflatedCopies } from "../scan/inflated-copies.ts";
 import { statisticsOfScans } from "../scan/parquet/parquet-statistics.ts";
 import type { ScanFinder } from "../scan/scan-finder.ts";
+import type { FoundScan } from "../scan/scan-format.ts";
 import { compilePlan } from "../sql/compile-plan.ts";
 import { withRoom } from "../sql/with-room.ts";
 import type { Compile, EngineHost, SqlSource } from "../stages/engine-host.ts";
@@ -22,9 +24,10 @@ export function createHost(connections: ContextConnections, scans: ScanFinder): 
   const find: EngineHost["find"] = async (scan, connection) =>
     plannedTableOf(scan)?.found ?? (await scans.find(scan, connection));
   const compile: Compile = async (plan, connection, options = {}) => {
-    const { isWide = false, isAsWritten = false, onRewrite, onExtraRows, run, inflated } = options;
+    const { isWide = false, isAsWritten = false, onRewrite, onExtraRows, onSmallResult, run, inflated } = options;
     if (run !== undefined) lendJsFunctions(plan, connection);
     const { leaf, scans: found } = await openLeaves(plan, { connection, run, find, tableOf, inflated });
+    if (hasSmallResult(plan, found)) onSmallResult?.();
     const statistics = !isAsWritten && mayRewrite(plan) ? await statisticsOfScans(found, connection) : undefined;
     const rewritten = statistics === undefined ? plan : rewritePlan(plan, statistics, onRewrite);
     // A second attempt would repeat the effects of JavaScript functions.
@@ -38,6 +41,8 @@ export function createHost(connections: ContextConnections, scans: ScanFinder): 
     if (run.onProgress !== undefined) await connection.followProgress(run.onProgress);
     let isRewritten = false;
     let hasExtraRows = false;
+    let isSmall = false;
+    const onSmallResult = (): void => void (isSmall = run.keepsAllRows === true);
     const onRewrite = (): void => void (isRewritten = true);
     const mayCopy = mayRestart && "kind" in source && run.keepsAllRows === true && jsFunctionsOf([source]).length === 0;
     const inflated = mayCopy ? new InflatedCopies(taskOptions.spillDirectory) : undefined;
@@ -45,13 +50,13 @@ export function createHost(connections: ContextConnections, scans: ScanFinder): 
     const attempt = (isAsWritten: boolean): Promise<T> =>
       withRoom(async (isWide) => {
         const onExtraRows = isAsWritten || !mayRestart ? undefined : (): void => void (hasExtraRows = true);
-        const options = { isWide, isAsWritten, onRewrite, onExtraRows, run, inflated };
+        const options = { isWide, isAsWritten, onRewrite, onExtraRows, onSmallResult, run, inflated };
         const sql = "kind" in source ? await compile(source, connection, options) : source.sql;
         // Tells regular expressions in JavaScript when they must stop.
         const deadline =
           run.scope.deadline < Infinity && sql.includes("tutti_deadline()") ? run.scope.deadline : undefined;
         if (deadline !== undefined) await connection.run(`SET VARIABLE tutti_deadline = ${Math.ceil(deadline)}`);
-        return await use(sql, connection, (hasExtraRows && !isAsWritten) || hasCopies());
+        return await use(sql, connection, (hasExtraRows && !isAsWritten) || hasCopies() || isSmall);
       });
     const attemptWithCopies = async (): Promise<T> => {
       try {
@@ -90,8 +95,8 @@ export function createHost(connections: ContextConnections, scans: ScanFinder): 
           connection,
           run,
           mayRestart: isShort || run.keepsAllRows === true,
-          use: (sql, _, isTrial) =>
-            openQuery(sql, source.schema, { connection, isShort: isShort || isTrial, mayPrepare }),
+          use: (sql, _, isWhole) =>
+            openQuery(sql, source.schema, { connection, isShort: isShort || isWhole, mayPrepare }),
         });
         yield* batchesOf(opened);
       } catch (thrown) {
@@ -102,6 +107,15 @@ export function createHost(connections: ContextConnections, scans: ScanFinder): 
       }
     },
   };
+}
+
+/** The engine plans a query twice to stream it, which takes longer than to read a text file of this size. */
+const smallFileBytesMax = 1024 * 1024;
+
+function hasSmallResult(plan: ResolvedPlan, scans: ReadonlyMap<ScanNode, FoundScan>): boolean {
+  if (plan.kind === "project" || plan.kind === "filter") return hasSmallResult(plan.input, scans);
+  if (plan.kind !== "scan" || (plan.scan.format !== "csv" && plan.scan.format !== "json")) return false;
+  return (scans.get(plan.scan)?.bytes ?? Infinity) <= smallFileBytesMax;
 }
 
 /** True if a plan reads only cached frames and at most one Parquet scan. Preparing a statement opens the files of each scan once more. */
@@ -115,6 +129,6 @@ interface StartParts<T> {
   readonly run: QueryRun;
   /** True if `use` can compute the whole result before it hands out a row. */
   readonly mayRestart: boolean;
-  /** `isTrial`: it must do so, because the query runs again if it fails. */
-  readonly use: (sql: string, connection: EngineConnection, isTrial: boolean) => Promise<T>;
+  /** `isWhole`: it must do so, because the query runs again if it fails, or because its result is small. */
+  readonly use: (sql: string, connection: EngineConnection, isWhole: boolean) => Promise<T>;
 }

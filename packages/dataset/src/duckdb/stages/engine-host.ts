@@ -15,6 +15,8 @@ export interface CompileOptions {
   readonly onRewrite?: () => void;
   /** Allows a faster query that computes rows that it does not need, and is called if it does. */
   readonly onExtraRows?: (() => void) | undefined;
+  /** Is called if the query only selects from small files. */
+  readonly onSmallResult?: () => void;
   /** True if decimals have room for large sums. */
   readonly isWide?: boolean;
   /** Set if the query runs next. Then the files that it reads are brought to this machine. */
