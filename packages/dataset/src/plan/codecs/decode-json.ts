@@ -52,7 +52,9 @@ export function decodeJson(raw: string, type: DataType, reading: JsonReading): s
   const { file, fail } = reading;
   const scalar = scalarOf(raw, type, reading);
   const value = isNested(type) ? decodeNested(raw, type, reading) : decodeJsonScalar(scalar, type, reading);
-  if (fail === undefined || value === raw) return value;
+  // The engine has split such a value, so only its parts can fail.
+  const isSplit = isNested(type) && type.kind !== "map" && !isDeep(type) && rawJsonType(type, reading) !== "JSON";
+  if (fail === undefined || value === raw || isSplit) return value;
   const [isPresent, shown] =
     file === undefined || isNested(type) ? [`${raw} IS NOT NULL`, scalar.json] : [isFilled(scalar.text), scalar.text];
   return `coalesce(${value}, CASE WHEN ${isPresent} THEN ${fail(shown, type)} END)`;

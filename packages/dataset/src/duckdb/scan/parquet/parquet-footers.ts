@@ -23,9 +23,6 @@ const knownMax = 20_000;
 const knownMsMax = 5 * 60_000;
 let knownSinceMs = 0;
 
-/** Up to this many files, reading all their schemas takes less than finding the distinct ones. */
-const fewFilesMax = 16;
-
 /** Returns the footers of files by the plain names of their sources, in the order of the files. */
 export async function parquetFooters(
   files: readonly FooterFile[],
@@ -75,7 +72,7 @@ async function alikeAmong(
   engine: EngineConnection,
 ): Promise<readonly AlikeFiles[]> {
   const groups = new Map<string, { sources: string[]; mayBeOfSpark: boolean }>();
-  const keys = await inParallel(sources.length <= fewFilesMax ? [] : sources, async (source) => {
+  const keys = await inParallel(sources, async (source) => {
     engine.throwIfEnded();
     return await schemaKeyOf(source, sizes.get(source) ?? 0);
   });
