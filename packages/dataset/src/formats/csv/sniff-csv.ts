@@ -157,7 +157,7 @@ export function startOf(
   };
 }
 
-/** Returns the best table, and another one that fits as well. Below a header, the comma loses if it is part of numbers and sentences. */
+/** Returns the best table, and another one that fits as well. The comma loses if it is part of numbers and sentences. */
 function bestOf(tables: readonly Table[]): readonly [best: Table, rival?: Table] {
   const best = tables.reduce((one, other) => (isBetter(other, one) ? other : one));
   const isQuotedWell = ({ records }: Table): boolean => !records.some(({ isMisquoted }) => isMisquoted);
@@ -181,9 +181,15 @@ function bestOf(tables: readonly Table[]): readonly [best: Table, rival?: Table]
   if (best.separator === "," && isText(rival) && isMisread) {
     if (!isQuotedWell(best)) return [rival];
     // Without a header, either reading of `1,2;x` may be meant.
-    return best.header < 0 ? [best, rival] : [rival, best];
+    return best.header < 0 && !hasOnlyAmounts(rival) ? [best, rival] : [rival, best];
   }
   return rival.separator === "," && isText(best) ? [best] : [best, rival];
+}
+
+/** True if each comma between digits is that of an amount with cents, and there is one. */
+function hasOnlyAmounts({ records }: Table): boolean {
+  const texts = records.flatMap(({ values }) => values).filter((text = "") => /\d,\d/.test(text));
+  return texts.length > 0 && texts.every((text = "") => /^[^\d,]*\d[\d. ]*,\d\d[^\d,]*$/.test(text));
 }
 
 /** True if a separator only parts lists of numbers or lists of words in the values of a table, as in `1,10;20`. */

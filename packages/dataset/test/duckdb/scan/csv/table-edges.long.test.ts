@@ -130,6 +130,14 @@ test.each([
 });
 
 test.each([
+  ["Rent, May;-800,00\nFood, May;-12,50\n", "Rent, May/-800,00"],
+  ["Rent\t1.800,00 EUR\nFood\t12,50 EUR\n", "Rent/1.800,00 EUR"],
+])("without a header, the comma of the amounts in %j loses", async (text, row) => {
+  const { result } = await collectWarnings(() => tutti.read.csv(Buffer.from(text), { header: false }).collect());
+  expect(Object.values(result[0] ?? {}).join("/")).toBe(row);
+});
+
+test.each([
   ["id, all;some\n1,10;20\n2,30;40\n", "1/10;20"],
   ["Price, net;Weight, gross\n1,5;2,5\n3,5;4,5\n", "1,5/2,5"],
 ])("below the header of %j, the comma wins only if the other separator parts lists", async (text, row) => {
