@@ -1,8 +1,7 @@
-import { glob, open, readdir, stat, type FileHandle } from "node:fs/promises";
+import { glob, open, readdir, stat } from "node:fs/promises";
 import path from "node:path";
-import { pipeline } from "node:stream";
-import { createGunzip } from "node:zlib";
 import { warnOnce } from "@tutti/stdx";
+import { gunzipChunks } from "./gunzip-chunks.ts";
 
 /** The position in one generation of a log. It follows the content through renames, copies and compression. Plain JSON. */
 export interface LogCursor {
@@ -187,20 +186,22 @@ export async function readLog(file: LogFile, position: number, length: number): 
   try {
     const status = await handle.stat({ bigint: true });
     if (String(status.ino) !== file.inode) return Buffer.alloc(0);
-    if (isCompressed(file)) return await readCompressed(handle, position, length);
-    const buffer = Buffer.allocUnsafe(Math.max(0, Math.min(length, Number(status.size) - position)));
-    return buffer.subarray(0, (await handle.read(buffer, 0, buffer.length, position)).bytesRead);
+    const read = async (from: number, count: number): Promise<Buffer> => {
+      const buffer = Buffer.allocUnsafe(Math.max(0, Math.min(count, Number(status.size) - from)));
+      return buffer.subarray(0, (await handle.read(buffer, 0, buffer.length, from)).bytesRead);
+    };
+    if (isCompressed(file)) return await readCompressed(gunzipChunks({ read }, file.name), position, length);
+    return await read(position, length);
   } finally {
     await handle.close();
   }
 }
 
-async function readCompressed(handle: FileHandle, position: number, length: number): Promise<Buffer> {
-  const input = handle.createReadStream({ autoClose: false, start: 0 });
+async function readCompressed(content: AsyncIterable<Buffer>, position: number, length: number): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let offset = 0;
   try {
-    for await (const chunk of pipeline(input, createGunzip(), () => undefined) as AsyncIterable<Buffer>) {
+    for await (const chunk of content) {
       if (offset + chunk.length > position) chunks.push(chunk.subarray(Math.max(0, position - offset)));
       offset += chunk.length;
       if (offset >= position + length) break;

@@ -115,3 +115,14 @@ test("rotations that overlap with the looks of a running query repeat no line", 
   await query.stop();
   expect(sink.rows.map(({ value }) => value)).toEqual(lines);
 });
+
+test("a compressed rotation with lines after zero bytes fails the read", async () => {
+  const folder = await newFolder(directory);
+  const log = `${folder}/in/app.log`;
+  const run = () => runOnce(stream(tutti).tail(log, { start: "earliest" }), { checkpoint: `${folder}/checkpoint` });
+  writeFileSync(log, "one\n");
+  await run();
+  writeFileSync(`${log}.1.gz`, Buffer.concat([gzipSync("one\ntwo\n"), Buffer.alloc(512), gzipSync("three\n")]));
+  writeFileSync(log, "");
+  await expect(run()).rejects.toThrow("data follows the zero bytes");
+});

@@ -1,7 +1,8 @@
 import type { IncomingHttpHeaders } from "node:http";
-import { pipeline, Readable, type Transform } from "node:stream";
-import { createBrotliDecompress, createGunzip, createInflate, createInflateRaw, createZstdDecompress } from "node:zlib";
+import type { Transform } from "node:stream";
+import { createBrotliDecompress, createInflate, createInflateRaw, createZstdDecompress } from "node:zlib";
 import type { FileReader } from "../file-access.ts";
+import { gunzipChunks, through } from "../gunzip-chunks.ts";
 import { readChunks } from "../read-chunks.ts";
 import { zstdFrames } from "../zstd-frames.ts";
 
@@ -16,7 +17,7 @@ export interface ContentCoding {
   readonly named?: RegExp;
 }
 
-const gzip: ContentCoding = { decoders: [decoderOf(createGunzip)], magic: "1f8b", named: /^[^?#]*\.gz(?:[?#]|$)/ };
+const gzip: ContentCoding = { decoders: [gunzipChunks], magic: "1f8b", named: /^[^?#]*\.gz(?:[?#]|$)/ };
 
 /** RFC 9110, 8.4.1. Some servers send `deflate` without its zlib wrapper. */
 const codings: ReadonlyMap<string, ContentCoding> = new Map([
@@ -34,12 +35,6 @@ function decoderOf(create: () => Transform): Decoder {
 async function* decodeZstd(coded: FileReader, url: string): AsyncGenerator<Buffer> {
   for await (const { start, end } of zstdFrames(coded, url))
     yield* through(readChunks(coded, start, end), createZstdDecompress());
-}
-
-/** The loop of the caller throws the errors. An error after the caller has left its loop must not end the process. */
-function through(chunks: AsyncIterable<Buffer>, transform: Transform): AsyncIterable<Buffer> {
-  const ignore = (): undefined => undefined;
-  return pipeline(Readable.from(chunks).on("error", ignore), transform.on("error", ignore), ignore);
 }
 
 /** Returns the codings of a response in the order of decoding. Ignores other values, such as the `utf-8` of some uploads. */

@@ -1,9 +1,8 @@
 import { pipeline, Readable, type Transform } from "node:stream";
 import { constants, createGunzip, createZstdDecompress, type ZlibOptions } from "node:zlib";
-import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
-import { hideSecrets } from "../../base/hide-secrets.ts";
-import { baseName, plainName } from "../../files/location.ts";
+import { checkPadding } from "../../files/gunzip-chunks.ts";
+import { baseName } from "../../files/location.ts";
 import { chunkBytes, chunksOf, chunksOfWhole, openReader, type OpenFile } from "../../files/read-file.ts";
 import { zstdFrames } from "../../files/zstd-frames.ts";
 
@@ -62,9 +61,6 @@ async function* decompressed(
   }
 }
 
-/** The first byte of a gzip member. */
-const memberStart = 0x1f;
-
 interface GunzipOptions {
   readonly open?: OpenFile;
   readonly zlib?: ZlibOptions;
@@ -72,7 +68,7 @@ interface GunzipOptions {
   readonly onPadding?: (() => void) | undefined;
 }
 
-/** Decompresses a `.gz` file. Node.js stops without an error at a zero byte after a member, so this checks what follows. */
+/** Decompresses a `.gz` file. */
 async function* gunzipped(
   path: string,
   { open = openReader, zlib = { chunkSize: chunkBytes }, onPadding }: GunzipOptions,
@@ -88,23 +84,9 @@ async function* gunzipped(
   yield* inflated(counted(), gunzip, path);
   const end = gunzip.bytesWritten;
   if (end === readBytes) return;
-  const remedy = "write or copy it again";
   const file = await open(path);
   try {
-    for await (const chunk of chunksOf(file, end, Infinity)) {
-      if (chunk.equals(Buffer.alloc(chunk.length))) continue;
-      const what = `data follows the zero bytes at offset ${end}`;
-      if (chunk.find((byte) => byte !== 0) === memberStart)
-        throw new DatasetError(
-          "unreadable",
-          `cannot read ${path}: ${what}, so the compressed file is damaged; ${remedy}`,
-        );
-      warnOnce(
-        "TUTTI_UNCLEAR_TABLE",
-        hideSecrets(`${plainName(path)}: ${what}, and is not read; if it is no trailer, ${remedy}`),
-      );
-      break;
-    }
+    await checkPadding(chunksOf(file, end, Infinity), path, end);
   } finally {
     await file.close();
   }

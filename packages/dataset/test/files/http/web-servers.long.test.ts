@@ -368,3 +368,10 @@ test("a server that cannot be reached is an error of the file", async () => {
     /\[unreadable\].*ECONNREFUSED/,
   );
 });
+
+test("a gzip member after zero bytes fails the read of a response, and zero bytes at its end do not", async () => {
+  const padded = Buffer.concat([gzipSync("id\n1\n"), Buffer.alloc(512)]);
+  const damaged = await serve(chunked(Buffer.concat([padded, gzipSync("2\n")]), coded("gzip")));
+  await expect(tutti.read.csv(`${damaged}/a.csv`).count()).rejects.toThrow("data follows the zero bytes");
+  expect(await tutti.read.csv(`${await serve(chunked(padded, coded("gzip")))}/a.csv`).count()).toBe(1);
+});

@@ -1,0 +1,40 @@
+import { pipeline, Readable, type Transform } from "node:stream";
+import { createGunzip } from "node:zlib";
+import { warnOnce } from "@tutti/stdx";
+import { DatasetError } from "../base/dataset-error.ts";
+import { hideSecrets } from "../base/hide-secrets.ts";
+import type { FileReader } from "./file-access.ts";
+import { plainName } from "./location.ts";
+import { readChunks } from "./read-chunks.ts";
+
+/** Decompresses all members of a gzip file. `name` is for messages. */
+export async function* gunzipChunks(file: Pick<FileReader, "read">, name: string): AsyncGenerator<Buffer> {
+  const gunzip = createGunzip();
+  yield* through(readChunks(file, 0, Infinity), gunzip);
+  await checkPadding(readChunks(file, gunzip.bytesWritten, Infinity), name, gunzip.bytesWritten);
+}
+
+/** The first byte of a gzip member. */
+const memberStart = 0x1f;
+
+/**
+ * Node.js stops without an error at a zero byte after a member. Throws `unreadable` if the rest of the file, from `offset` on, has another
+ * member, and warns of other data.
+ */
+export async function checkPadding(rest: AsyncIterable<Buffer>, name: string, offset: number): Promise<void> {
+  const remedy = "write or copy it again";
+  for await (const chunk of rest) {
+    if (chunk.equals(Buffer.alloc(chunk.length))) continue;
+    const what = `${hideSecrets(plainName(name))}: data follows the zero bytes at offset ${offset}`;
+    if (chunk.find((byte) => byte !== 0) === memberStart)
+      throw new DatasetError("unreadable", `cannot read ${what}, so the compressed file is damaged; ${remedy}`);
+    warnOnce("TUTTI_UNCLEAR_TABLE", `${what}, and is not read; if it is no trailer, ${remedy}`);
+    return;
+  }
+}
+
+/** The loop of the caller throws the errors. An error after the caller has left its loop must not end the process. */
+export function through(chunks: AsyncIterable<Buffer>, transform: Transform): AsyncIterable<Buffer> {
+  const ignore = (): undefined => undefined;
+  return pipeline(Readable.from(chunks).on("error", ignore), transform.on("error", ignore), ignore);
+}
