@@ -66,6 +66,12 @@ export class ContextWarnings {
     return sink?.owner !== undefined && sink.owner.#failing.some((code) => code.endsWith("_DATA"));
   }
 
+  /** True if the current call fails on a warning with this code. */
+  static failsOn(code: WarningCode): boolean {
+    const sink: ContextSink | undefined = currentWarningSink();
+    return sink?.owner !== undefined && sink.owner.#failing.includes(code);
+  }
+
   /** Tells only the logger, if there is one. */
   log(warning: Warning): void {
     this.#log?.(warning);

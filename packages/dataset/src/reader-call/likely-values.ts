@@ -71,3 +71,30 @@ export function findCompactDates(
   }
   return undefined;
 }
+
+const languages: readonly string[] = "en de fr es it pt nl pl cs sv da nb fi hu ro tr ru uk el id af".split(" ");
+
+/** Names the columns of dates whose months are in another language than English, which no pattern reads. */
+export function foreignMonthComments(columns: readonly SampledColumn[], proposal: ValueProposal): readonly string[] {
+  return columns.flatMap((column) => {
+    const { name, texts } = column;
+    if (texts.length === 0 || proposedType(column, proposal).kind !== "string") return [];
+    const form = /^\d\d?\.?[ /-](?:de )?(\p{L}{3,})\.?[ /-](?:de )?\d\d/u;
+    const words = new Set(texts.slice(0, 1000).map((text) => form.exec(text.trim())?.[1]?.toLowerCase()));
+    if (words.has(undefined)) return [];
+    const language = languages.find((one) => words.isSubsetOf(monthNamesOf(one)));
+    if (language === undefined || language === "en") return [];
+    const what = `dates with the months in ${new Intl.DisplayNames("en", { type: "language" }).of(language)}`;
+    const remedy = "replace the months by their numbers with regexpReplace, and then use toDate";
+    return `Column ${JSON.stringify(name)} is a string, because it has ${what}; to parse ${quoted(texts[0] ?? "")}, ${remedy}.`;
+  });
+}
+
+function monthNamesOf(language: string): ReadonlySet<string | undefined> {
+  const names = (["short", "long"] as const).flatMap((month) => {
+    // Beside a day, some languages inflect the month.
+    const format = new Intl.DateTimeFormat(language, { month, day: "numeric", timeZone: "UTC" });
+    return Array.from({ length: 12 }, (_, at) => format.format(Date.UTC(2024, at)).toLowerCase());
+  });
+  return new Set(names.map((text) => /\p{L}{3,}/u.exec(text)?.[0]));
+}

@@ -11,7 +11,7 @@ import { checkReadOptions } from "../frame/io/frame-reader-handle.ts";
 import { formatOf } from "../frame/sql/spark-sql-inputs.ts";
 import { stringType, type Schema } from "../plan/data-type.ts";
 import type { PrintReaderOptions } from "./print-reader.ts";
-import { rowComments, schemaComments } from "./schema-comments.ts";
+import { schemaComments } from "./schema-comments.ts";
 import { addCsvOptions, addJsonOptions, addSheetOptions, checkLastRows, type Draft } from "./table-options.ts";
 import { addValueOptions } from "./value-options.ts";
 
@@ -95,9 +95,7 @@ export async function proposeCall(path: string, { format: named, ...given }: Pri
       ? await addValueOptions(draft, { format, read, tutti })
       : await read(draft.options).schema();
     const schema = await tryCall(draft, proposed, { format, check });
-    const isTable = format === "csv" || format === "excel";
-    const ofRows = isTable ? await rowComments(tutti, read(draft.options, schema), schema) : [];
-    const comments = [...draft.comments, ...ofRows, ...schemaComments(schema, format, draft.options)];
+    const comments = [...draft.comments, ...schemaComments(schema, format, draft.options)];
     return { format, schema, options: draft.options, comments: [...new Set(comments)] };
   } finally {
     await tutti.close();

@@ -7,7 +7,8 @@ import { proposeFileEncoding } from "../formats/advice/propose-encoding.ts";
 import { proposeSheet } from "../formats/advice/propose-sheet.ts";
 import { contentOf } from "../formats/compression/decompressed.ts";
 import { readHead } from "../formats/compression/file-head.ts";
-import { formOfSample, hintsOf, isForm } from "../formats/csv/csv-sample.ts";
+import { formOfSample, hintsOf, isForm, isIntact } from "../formats/csv/csv-sample.ts";
+import type { CsvForm } from "../formats/csv/sniff-csv.ts";
 import { loadSheet, type SheetRows } from "../formats/excel/sheet-rows.ts";
 import { readJsonStart } from "../formats/json/json-values.ts";
 import { findRowsAt, parseRowsPath } from "../formats/json/rows-path.ts";
@@ -16,6 +17,7 @@ import { detectEncoding } from "../formats/text/text-encoding.ts";
 import { readSample, tailOf, type TextSample } from "../formats/text/text-sample.ts";
 import type { ScanNode } from "../plan/plan-node.ts";
 import { chooseSheet } from "./choose-sheet.ts";
+import { chooseSection, chooseTable } from "./choose-table.ts";
 import { findRaggedRows, type RaggedRows } from "./ragged-rows.ts";
 
 /** The call as far as it is known. Each step adds to it. */
@@ -71,14 +73,32 @@ export async function checkLastRows(
   }
 }
 
-function addLayout(draft: Draft, layout: TableLayout | undefined): void {
-  Object.assign(draft.options, layout?.options);
-  if (Number(layout?.options["headerRows"]) > 1)
-    draft.comments.push("Check the joined names: a name in an upper row also applies to the empty cells to its right.");
-  for (const { kind, what } of layout?.findings ?? []) {
-    const result = ["notes", "totals", "labeledTotals"].includes(kind) ? leftOut : "";
-    if (kind !== "emptyRows") draft.comments.push(`${what.charAt(0).toUpperCase()}${what.slice(1)}${result}.`);
+/** Adds the options of the table. `propose` finds a layout under some options. `titlesOf` counts the lines that the reader skips by itself. */
+async function addLayout(
+  draft: Draft,
+  propose: (options: ScanNode["options"]) => Promise<TableLayout | undefined>,
+  titlesOf: (options: ScanNode["options"]) => Promise<number>,
+): Promise<void> {
+  const { headerRows, ...open } = scanOptions(draft);
+  // With `headerRows`, the reader skips no titles.
+  if (headerRows !== undefined && open["skipRows"] === undefined) {
+    const skipRows = (await propose(open))?.options["skipRows"] ?? (await titlesOf(open));
+    if (skipRows !== 0) draft.options["skipRows"] = skipRows;
   }
+  const given = scanOptions(draft);
+  const { options, layout, comments } = await chooseTable(
+    (more) => propose({ ...given, ...more } as ScanNode["options"]),
+    given["skipRows"] === undefined,
+  );
+  Object.assign(draft.options, options);
+  if (Number(options["headerRows"]) > 1)
+    draft.comments.push("Check the joined names: a name in an upper row also applies to the empty cells to its right.");
+  const sentence = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
+  for (const { kind, what } of layout?.findings ?? []) {
+    const result = ["notes", "totals", "labeledTotals", "strays"].includes(kind) ? leftOut : "";
+    if (kind !== "emptyRows") draft.comments.push(sentence(what + result));
+  }
+  draft.comments.push(...(layout?.remarks ?? []).map(({ what }) => sentence(what)), ...comments);
 }
 
 export async function addCsvOptions(file: FoundFile, draft: Draft): Promise<void> {
@@ -86,25 +106,46 @@ export async function addCsvOptions(file: FoundFile, draft: Draft): Promise<void
   const tail = sample.reachesEnd ? undefined : await tailOf({ ...file, remote: undefined }, sample.encoding);
   if (!sample.reachesEnd && tail === undefined)
     draft.comments.push("The end of the file was not searched for totals and notes.");
-  addLayout(draft, await proposeCsv({ ...sample, tail }, { options: scanOptions(draft) }));
-  const options = scanOptions(draft);
-  const hints = hintsOf({ options }, sample.text);
-  const { form } = await formOfSample(sample, hints, options);
-  if (!isForm(form)) return hints.hasHeader ? addRaggedRows(draft, findRaggedRows(sample, hints)) : undefined;
+  const formWith = async (options: ScanNode["options"]): Promise<CsvForm | undefined> => {
+    const { form } = await formOfSample(sample, hintsOf({ options }, sample.text), options);
+    return isForm(form) ? form : undefined;
+  };
+  const before = { ...draft.options };
+  await addLayout(
+    draft,
+    (options) => proposeCsv({ ...sample, tail }, { options }),
+    async (options) => (await formWith(options))?.titleLines ?? 0,
+  );
+  const hints = hintsOf({ options: scanOptions(draft) }, sample.text);
+  const form = await formWith(scanOptions(draft));
+  const ragged = form === undefined && hints.hasHeader ? findRaggedRows(sample, hints) : undefined;
+  if (ragged !== undefined) return addRaggedRows(draft, ragged);
+  const isRead = draft.options["mode"] !== undefined || form?.rows.every((row) => isIntact(row, form)) === true;
+  const isOpen = (before["skipRows"] ?? before["skipLastRows"]) === undefined;
+  const [section, others = []] = (isRead || !isOpen ? undefined : chooseSection(sample, hints)) ?? [];
+  Object.assign(draft.options, section?.options);
+  draft.comments.push(...others);
+  if (form === undefined || section !== undefined) return;
   draft.prefersComma = form.separator === ";";
   if (form.rival === undefined) return;
   draft.options["separator"] = form.separator;
   draft.comments.push(`The lines also split evenly with ${optionsCode({ separator: form.rival })}.`);
 }
 
-function addRaggedRows(draft: Draft, ragged: RaggedRows | undefined): void {
-  if (ragged === undefined) return;
+function addRaggedRows(draft: Draft, ragged: RaggedRows): void {
   const { separator, skipRows, names, namedCount } = ragged;
   Object.assign(draft.options, { separator, skipRows, header: false, mode: "permissive" });
   draft.names = names;
   draft.prefersComma = separator === ";";
   const what = `The header has ${namedCount} names, but the rows have up to ${names.length} values`;
   draft.comments.push(`${what}. Check that the further values belong at their ends.`);
+}
+
+/** The names under which a response has its rows, also if it has an id of its own. */
+const pageName = /^(?:data|items|results?|rows|records|values?|entries|features|elements|list|hits)$/i;
+
+function memberOf(value: unknown, key: string): unknown {
+  return (value as Record<string, unknown> | undefined)?.[key];
 }
 
 export async function addJsonOptions(file: FoundFile, draft: Draft): Promise<void> {
@@ -114,14 +155,16 @@ export async function addJsonOptions(file: FoundFile, draft: Draft): Promise<voi
   const [first, ...others] = findRowsAt(sample.text);
   if (first === undefined) return;
   const whole: unknown = form === "array" ? values : values[0];
-  const rows = parseRowsPath(first)?.reduce<unknown>(
-    (value, key) => (value as Record<string, unknown> | undefined)?.[key],
-    whole,
-  );
+  const keys = parseRowsPath(first) ?? [];
+  const holder = keys.slice(0, -1).reduce(memberOf, whole);
+  const name = keys.at(-1) ?? "";
+  const rows = memberOf(holder, name);
+  const isEntity = ["id", "_id", "uuid"].some((key) => memberOf(holder, key) !== undefined) && !pageName.test(name);
   const sizeOf = (value: unknown): number =>
     JSON.stringify(value ?? 0, (_, one: unknown) => (typeof one === "bigint" ? 0 : one)).length;
-  // A record that has a short list among its fields is no envelope.
-  const isEnvelope = !sample.reachesEnd || (form === "array" && values.length > 1) || 3 * sizeOf(rows) > sizeOf(whole);
+  // A record that has an id, or a short list among its fields, is no envelope.
+  const isBulk = !isEntity && 3 * sizeOf(rows) > sizeOf(whole);
+  const isEnvelope = !sample.reachesEnd || (form === "array" && values.length > 1) || isBulk;
   if (isEnvelope) draft.options["rowsAt"] = first;
   const more = (isEnvelope ? others : [first, ...others]).slice(0, 5).map(valueCode).join(", ");
   if (isEnvelope) draft.comments.push("The values outside the array of rowsAt are not read.");
@@ -129,24 +172,30 @@ export async function addJsonOptions(file: FoundFile, draft: Draft): Promise<voi
 }
 
 export async function addSheetOptions(file: FoundFile, draft: Draft): Promise<void> {
-  const load = async (sheet?: string): Promise<SheetRows> => {
+  const load = async (options: ScanNode["options"]): Promise<SheetRows> => {
     const reader = await openReader(file.path);
-    const options = { ...scanOptions(draft), ...(sheet !== undefined && { sheet }) };
     try {
       return await loadSheet({ name: file.path, bytes: file.bytes, reader, signal: undefined }, options, () => {});
     } finally {
       await reader.close();
     }
   };
-  let loaded = await load();
+  let loaded = await load(scanOptions(draft));
   const names = loaded.visibleSheets;
   if (draft.options["sheet"] === undefined && names[0] !== undefined && names.length > 1) {
-    const chosen = await chooseSheet({ name: names[0], loaded }, load);
+    const chosen = await chooseSheet({ name: names[0], loaded }, (sheet) => load({ ...scanOptions(draft), sheet }));
     loaded = chosen.loaded;
     draft.options["sheet"] = chosen.name;
     draft.comments.push(`The workbook has the sheets ${names.map(valueCode).join(", ")}.`);
   }
-  addLayout(draft, proposeSheet(loaded, scanOptions(draft)));
+  const { skipRows, headerRows } = draft.options;
+  const loadWith = async (options: ScanNode["options"]): Promise<SheetRows> =>
+    options["skipRows"] === skipRows && options["headerRows"] === headerRows ? loaded : await load(options);
+  await addLayout(
+    draft,
+    async (options) => proposeSheet(await loadWith(options), options),
+    async (options) => (await loadWith(options)).firstLine - 1,
+  );
   const isMoved = draft.options["headerRows"] !== undefined || draft.options["header"] === false;
   if (!isMoved && !loaded.isCertain && draft.options["skipRows"] === undefined)
     draft.comments.push(`Check that row ${loaded.firstLine} is the header.`);

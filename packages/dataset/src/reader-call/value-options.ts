@@ -12,7 +12,6 @@ import {
 } from "../formats/advice/propose-values.ts";
 import { conversionOf } from "../formats/advice/value-remedies.ts";
 import { typeOfTexts } from "../formats/csv/guess-type.ts";
-import { hasTotalWord } from "../formats/text/odd-rows.ts";
 import { majorityOf } from "../formats/text/string-columns.ts";
 import { groupedByPoints } from "../formats/text/text-hints.ts";
 import type { DataFrame } from "../frame/data-frame.ts";
@@ -20,7 +19,7 @@ import { textFormatOf } from "../plan/codecs/text-format.ts";
 import { stringType, type Schema } from "../plan/data-type.ts";
 import { sqlName } from "../plan/functions/sql-type.ts";
 import type { ScanNode } from "../plan/plan-node.ts";
-import { findCompactDates, hasLikelyNumbers, withoutBounds } from "./likely-values.ts";
+import { findCompactDates, foreignMonthComments, hasLikelyNumbers, withoutBounds } from "./likely-values.ts";
 import type { ReadFile } from "./propose-call.ts";
 import type { Draft } from "./table-options.ts";
 
@@ -66,7 +65,10 @@ export async function addValueOptions(
     });
   let columns = columnsWith(new Map());
   let proposal = proposeValues(columns, source);
-  const typed = [...columns.keys()].filter((index) => proposal.columns.has(columns[index]?.name ?? ""));
+  // A declared double would round a long integer.
+  const typed = columns.flatMap(({ name, type }, index) =>
+    proposal.columns.has(name) || type.kind === "double" ? index : [],
+  );
   if (rows.length === rowsMax && typed.length > 0) {
     columns = columnsWith(await otherShapes(tutti, texts, typed));
     proposal = proposeValues(columns, source);
@@ -78,13 +80,7 @@ export async function addValueOptions(
     draft.comments.push(bounded.comment);
   }
   Object.assign(options, proposal.options);
-  draft.comments.push(...commentsOf(columns, proposal));
-  const hasNumbers = proposal.columns.size > 0 || strings.length < schema.length;
-  const label = columns
-    .slice(0, 3)
-    .flatMap(({ texts: own }) => own.filter((text) => text.length < 50 && hasTotalWord(text)))[0];
-  if (hasNumbers && label !== undefined)
-    draft.comments.push(`Rows such as ${quoted(label.trim())} may have totals, which a sum would count again.`);
+  draft.comments.push(...commentsOf(columns, proposal), ...foreignMonthComments(columns, proposal));
   for (const name of ["dateFormat", "timestampFormat"].filter((one) => one in proposal.options)) {
     const pattern = String(options[name]);
     options[name] = withoutShortYear(pattern);

@@ -154,10 +154,10 @@ function inputOf(path: string | undefined, given: readonly string[]): ShellOptio
   return { path, format, options: { ...(/\.tsv\b/i.test(path) && { separator: "\t" }), ...readOptionsOf(given) } };
 }
 
-/** Two options are lists, and may be repeated. */
+/** Some options are lists, and may be repeated. */
 function readOptionsOf(given: readonly string[]): object {
   const pairs = given.map(pairOf);
-  const lists = ["nullValue", "numberSymbols"]
+  const lists = ["nullValue", "numberSymbols", "skipRowsWith"]
     .map((name) => [name, pairs.flatMap(([key, value]) => (key === name ? value : []))] as const)
     .filter(([, values]) => values.length > 0);
   return { ...fileOptionsOf(Object.fromEntries(pairs)), ...Object.fromEntries(lists) };

@@ -204,7 +204,7 @@ function readerFor(session: FrameSession, schema: Schema | undefined): StreamRea
       if (hasEdgeOptions(options) || options["unescapedQuotes"] === true)
         throw new DatasetError(
           "invalid-argument",
-          "a stream of files does not support headerRows, until, skipLastRows, skipEmptyRows and unescapedQuotes; read such files with read.csv",
+          "a stream of files does not support headerRows, until, skipLastRows, skipRowsWith, skipEmptyRows and unescapedQuotes; read such files with read.csv",
         );
       const { filesPerBatch, bytesPerBatch, missingFiles } = given ?? {};
       const columns = format === "text" ? lines.schema : declared(format);

@@ -46,7 +46,7 @@ test("a first row of data that counts up is no header", async () => {
 
 test("a heading between the rows gets a comment", async () => {
   expect(await printed("heading.csv", ["town,low,high,mean", ...rows, "In the west,,,", ...rows])).toContain(
-    'such as "In the west"',
+    '"In the west" may be a heading',
   );
 });
 
@@ -148,11 +148,15 @@ test.each([
     /day: t.date[^]*order_id: t.long/,
   ],
   ["dates with colons", ["day,sum", "2012:03:01,1", "2012:03:07,2"], /day: t.date/],
-  ["a first row of totals", ["town,low", "Austria,100", "a,10", "b,20", "c,30", "d,40"], /"Austria" has the sums/],
+  [
+    "a first row of totals",
+    ["town,low", "Austria,100", "a,10", "b,20", "c,30", "d,40"],
+    /"Austria" looks like a row of totals/,
+  ],
   [
     "a note in the second column",
     ["day,text,kind,cost,share", payments[0] ?? "", ",checked,,,", ...payments],
-    /"checked" have no number/,
+    /"checked" looks like a note/,
   ],
 ])("the call handles %s", async (name, lines, expected) => {
   expect(await printed(`${name}.csv`, lines)).toMatch(expected);
@@ -257,10 +261,10 @@ test("one year above the only column of numbers is a header", async () => {
   expect(code).not.toContain("header: false");
 });
 
-test("an opening or a closing balance gets a comment", async () => {
+test("an opening or a closing balance is left out", async () => {
   const entries = ["2024-01-01,Opening balance,100.5", "2024-01-05,Pay,20.25", "2024-01-31,Closing Balance,120.75"];
   expect(await printed("balances.csv", ["day,text,units", ...entries])).toContain(
-    'such as "Opening balance" may be balances',
+    'skipRowsWith: ["Opening balance", "Closing Balance"],',
   );
 });
 

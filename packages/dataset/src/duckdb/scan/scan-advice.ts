@@ -41,7 +41,7 @@ export async function adviseOnRow(
   { layout, opened }: FoundFormat,
 ): Promise<string> {
   if (advice !== encodingAdvice) {
-    const hint = layout?.place === place.file ? layoutHint(layout, "start", "notes", "syntax") : undefined;
+    const hint = layout?.place === place.file ? layoutHint(layout, "start", "notes", "strays", "syntax") : undefined;
     return hint === undefined || (layout?.options["mode"] !== undefined && layout.findings.length === 1)
       ? advice
       : hint;

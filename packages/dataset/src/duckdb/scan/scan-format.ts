@@ -176,6 +176,8 @@ export interface FoundColumn {
   readonly sample?: (() => readonly string[]) | undefined;
   /** True if inference has seen all values, and each is a number of `type` without blanks. */
   readonly isProven?: () => boolean;
+  /** Returns the first values of an inferred column of a CSV file. undefined: inference has seen all rows. */
+  readonly firstValues?: (() => readonly string[]) | undefined;
   /** True if the statistics of the files exclude NULL. */
   readonly hasNoNull: boolean;
   /** True if the files store numbers of several types, which are converted to `type` file by file. */

@@ -25,6 +25,7 @@ import { castOnce, castOnceBytesMin } from "./csv/cast-once.ts";
 import { findCsv } from "./csv/csv-scan.ts";
 import { findDecoded } from "./decoded/decoded-scan.ts";
 import { findJson } from "./json/json-scan.ts";
+import { warnOfRoundedIntegers } from "./late-integers.ts";
 import { reportMalformed, reportNulled } from "./malformed-rows.ts";
 import { needsAdvice } from "./needs-advice.ts";
 import { findParquet } from "./parquet/parquet-scan.ts";
@@ -80,6 +81,8 @@ export async function findScan(scan: ScanNode, found: readonly FoundFile[], tool
     const isCopied = format.isCopied || scan.options["isSpooled"] === true;
     const audit: FoundFormat["audit"] = async (options) => {
       await format.audit?.(options);
+      const rounding = format.columns.filter((column) => mayRound(scan, column));
+      if (rounding.length > 0) await warnOfRoundedIntegers(format, rounding, options);
       if (!isTolerant(scan) || format.opened === undefined || scan.options["isSalvaged"] === true) return;
       await reportMalformed(scan, format, { ...options, conditions: conditionsOf(scan, format) });
       // This pass converts every column, which may cost more than the query itself.
@@ -98,6 +101,12 @@ export async function findScan(scan: ScanNode, found: readonly FoundFile[], tool
   } catch (thrown) {
     throw (scan.format === "parquet" ? await notParquet(files, thrown) : undefined) ?? unreadable(scan, thrown);
   }
+}
+
+/** True if a column of doubles is worth another pass, which looks for rounded integers. That pass costs about as much as a query. */
+function mayRound(scan: ScanNode, { name, type, firstValues }: FoundColumn): boolean {
+  if (type.kind !== "double" || firstValues === undefined || typedColumn(scan, name) !== undefined) return false;
+  return ContextWarnings.failsOn("TUTTI_UNCLEAR_VALUES") || firstValues().some((text) => /^\d{12}/.test(text));
 }
 
 function checkTypedNames({ paths, types = [] }: ScanNode, { columns, layout }: FoundFormat): void {

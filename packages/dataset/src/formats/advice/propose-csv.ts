@@ -58,7 +58,7 @@ export async function proposeCsv(sample: CsvSample, scan: CsvScan): Promise<Tabl
     const findings = [...layout.findings, { kind: "syntax", what } as const];
     return { ...layout, options, findings, advice: `pass ${optionsCode(options)}`, isSure: false };
   };
-  if (await attempt({})) return layout.findings.length === 0 ? undefined : layout;
+  if (await attempt({})) return layout.findings.length + layout.remarks.length === 0 ? undefined : layout;
   if (await attempt({ separator }))
     return isRead && layout.findings.length === 0 && separator !== "\t" && separator !== ";"
       ? undefined

@@ -1,10 +1,12 @@
 // The one rule that finds the table in a CSV file or a sheet, and turns its place into options.
 import type { ScanNode } from "../../plan/plan-node.ts";
-import { hasTotalWord, isFilled, type TableLayout, type TableRow } from "../text/odd-rows.ts";
+import { distinctNames } from "../csv/sniff-csv.ts";
+import { hasTotalWord, isFilled, skippedLabels, type TableLayout, type TableRow } from "../text/odd-rows.ts";
 import { totalLabel } from "../text/spellings.ts";
 import { optionsCode, quoted, type AdvisedOptions } from "./advised-options.ts";
+import { findStrays, strayRemedy, type Table } from "./stray-rows.ts";
 import { findEnd, type Extent } from "./table-end.ts";
-import { linesOf, withoutFillers, type Line } from "./table-lines.ts";
+import { linesOf, withoutFillers, withZeros, type Line } from "./table-lines.ts";
 import { findStart, isRecord, widestRow, type TableStart } from "./table-start.ts";
 
 export interface SampledRows extends Extent {
@@ -19,7 +21,7 @@ type Finding = TableLayout["findings"][number] & { readonly options: AdvisedOpti
 /** Compares the table that the rows show with the one that the reader takes. Options that are given decide their part. */
 export function proposeLayout(sampled: SampledRows, given: ScanNode["options"]): TableLayout {
   const { rows, firstLine } = sampled;
-  const lines = linesOf(rows);
+  const lines = withZeros(linesOf(rows));
   const present = Math.max(
     0,
     lines.findIndex(({ row }) => row.line >= (firstLine ?? 0)),
@@ -35,10 +37,15 @@ export function proposeLayout(sampled: SampledRows, given: ScanNode["options"]):
   const ofStart = start === undefined ? [] : startFindings(lines, start, firstLine);
   const header = lines[body - 1];
   const below = header?.cells[0] === "" ? withoutFillers(lines.slice(body)) : lines.slice(body);
-  const { findings: ofEnd, count } = endFindings(below, { ...sampled, header }, given);
-  const findings = [...ofStart, ...ofEnd];
+  const { findings: ofEnd, count, dataCount, other } = endFindings(below, { ...sampled, header }, given);
+  const table = { lines: below.slice(0, dataCount), header, isWhole: sampled.isWhole };
+  const inside = strayFindings(table, given);
+  const findings = [...ofStart, ...ofEnd, ...inside.findings];
+  const top = lines[start?.top ?? present];
+  const hasOneHeader = given["headerRows"] === undefined && top === header;
+  const next = sampled.isWhole ? below.slice(other ?? Infinity).find(({ filled }) => filled.length > 1) : undefined;
   const options: AdvisedOptions = Object.assign({}, ...findings.map((one) => one.options)) as AdvisedOptions;
-  const outside = [...lines.slice(0, ofStart.length === 0 ? 0 : body), ...lines.slice(body + count)];
+  const outside = [...lines.slice(0, ofStart.length === 0 ? 0 : body), ...lines.slice(body + count), ...inside.lines];
   const last = start !== undefined && start.hasCompleteEnd && body - start.top > 1 ? lines[body - 1] : undefined;
   const choice =
     last === undefined
@@ -47,15 +54,68 @@ export function proposeLayout(sampled: SampledRows, given: ScanNode["options"]):
   return {
     options,
     findings,
+    remarks: [...inside.remarks, ...(hasOneHeader && header !== undefined ? recasedNames(header) : [])],
+    size: sizeOf(top, table.lines),
+    next: next && { ...sizeOf(next, below.slice(below.indexOf(next) + 1)), skipRows: next.row.line - 1 },
     advice: `pass ${optionsCode(options)}${choice}`,
     refusal: optionsCode({
       ...(ofStart.some(({ kind }) => kind === "start") && { skipRows: (firstLine ?? 1) - 1, headerRows: 1 }),
       ...(ofEnd.some(({ kind }) => kind !== "emptyRows") && { skipLastRows: 0 }),
+      ...(inside.findings.length > 0 && { skipRowsWith: [] }),
       ...(ofEnd.length > 0 && rows.some(({ values }) => !values.some(isFilled)) && { skipEmptyRows: false }),
     }),
     outside: new Set(outside.flatMap(({ cells }) => cells)),
     isSure: findings.length > 0 && findings.every(({ isSure }) => isSure),
   };
+}
+
+function sizeOf(top: Line | undefined, lines: readonly Line[]): TableLayout["size"] {
+  return {
+    label: top?.cells.find(isFilled) ?? "",
+    cellCount: lines.reduce((sum, { filled }) => sum + filled.length, 0),
+  };
+}
+
+/** Queries ignore case, so the second of such names would select the first column. */
+function recasedNames({ cells }: Line): TableLayout["remarks"] {
+  const firstOf = (name: string): string => cells.find((one) => one.toLowerCase() === name.toLowerCase()) ?? name;
+  const at = cells.findIndex((name) => firstOf(name) !== name);
+  const name = cells[at];
+  if (name === undefined) return [];
+  const what = `the names ${quoted(firstOf(name))} and ${quoted(name)} differ only in case`;
+  return [{ what: `${what}, so the second column is named ${quoted(distinctNames(cells)[at] ?? "")}`, isLikely: true }];
+}
+
+/** `lines`: the rows that the findings leave out. An empty `skipRowsWith` confirms all rows. */
+function strayFindings(
+  { lines: all, ...rest }: Table,
+  given: ScanNode["options"],
+): Pick<TableLayout, "remarks"> & { readonly findings: readonly Finding[]; readonly lines: readonly Line[] } {
+  const skipped = skippedLabels(given);
+  const table = { ...rest, lines: all.filter((line) => !hasLabel(line, skipped)) };
+  const strays = skipped.length === 0 && given["skipRowsWith"] !== undefined ? [] : findStrays(table);
+  const sure = strays.filter(({ certainty }) => certainty === "sure");
+  const skipRowsWith = [...skipped, ...sure.flatMap(({ labels = [] }) => labels)];
+  return {
+    lines: sure.flatMap(({ lines }) => lines),
+    findings: sure.map(({ kind, what, labels = [] }) => ({
+      // Another warning reports such a label.
+      kind: labels.every((label) => totalLabel.test(label)) && kind === "total" ? "labeledTotals" : "strays",
+      what,
+      options: { skipRowsWith },
+      isSure: false,
+    })),
+    remarks: strays
+      .filter((one) => !sure.includes(one))
+      .map((one) => ({
+        what: `${one.what}; ${strayRemedy(one, table, skipRowsWith)}`,
+        isLikely: one.certainty === "likely",
+      })),
+  };
+}
+
+function hasLabel({ cells }: Line, labels: readonly string[]): boolean {
+  return labels.some((label) => cells.includes(label));
 }
 
 function textOf({ cells, filled }: Line): string {
@@ -99,12 +159,21 @@ function startFindings(
   return [{ kind: headerRows === 0 && line === firstLine ? "noHeader" : "start", what, options, isSure }];
 }
 
-/** `count`: the number of rows that the table has. */
+interface EndFindings {
+  readonly findings: readonly Finding[];
+  /** Number of rows above those that the findings leave out. */
+  readonly count: number;
+  /** Number of rows above the totals and notes, and above the rows that given options leave out. */
+  readonly dataCount: number;
+  /** The position of another table that the findings leave out. undefined: there is none. */
+  readonly other: number | undefined;
+}
+
 function endFindings(
   lines: readonly Line[],
   { rows, header, ...extent }: SampledRows & { readonly header: Line | undefined },
   given: ScanNode["options"],
-): { readonly findings: readonly Finding[]; readonly count: number } {
+): EndFindings {
   const end = findEnd(lines, header, extent);
   const skipped = given["skipLastRows"];
   const gap = lines.findIndex(({ isApart }, at) => at > 0 && isApart);
@@ -112,7 +181,8 @@ function endFindings(
   const endsAtGap = gap === end.notes && given["comment"] === undefined && (extent.isWhole || end.other !== undefined);
   const usesGap = given["until"] !== undefined || (endsAtGap && skipped === undefined);
   const skipLastRows = (usesGap && gap > 0 ? gap : lines.length) - end.totals;
-  const isDecided = skipped === 0 || Number(skipped) >= skipLastRows || (!usesGap && !extent.hasEnd);
+  const isSkipped = lines.slice(end.totals).every((line) => hasLabel(line, skippedLabels(given)));
+  const isDecided = isSkipped || skipped === 0 || Number(skipped) >= skipLastRows || (!usesGap && !extent.hasEnd);
   const findings: Finding[] = [];
   const total = lines[end.totals];
   if (!isDecided && skipLastRows > 0 && total !== undefined && end.totals < end.notes) {
@@ -161,5 +231,6 @@ function endFindings(
     const what = `${empty.length === 1 ? "an empty row has" : "empty rows have"} only separators, which makes NULL in all columns`;
     findings.push({ kind: "emptyRows", what, options: { skipEmptyRows: true }, isSure: false });
   }
-  return { findings, count };
+  const dataCount = Math.max(0, Math.min(end.totals, rowCount - Number(skipped ?? 0)));
+  return { findings, count, dataCount, other: findings.some(({ kind }) => kind === "notes") ? end.other : undefined };
 }

@@ -29,5 +29,5 @@ export function proposeSheet({ all, firstLine }: SheetRows, options: ScanNode["o
       return { line: row.line, values: columns.map((column) => cells[column]) };
     });
   const layout = proposeLayout({ rows, firstLine, isWhole, hasEnd: true }, options);
-  return layout.findings.length === 0 ? undefined : layout;
+  return layout.findings.length + layout.remarks.length === 0 ? undefined : layout;
 }

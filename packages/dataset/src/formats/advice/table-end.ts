@@ -91,6 +91,8 @@ function findOtherTable(
 ): number | undefined {
   let other = lines.findIndex((line, at) => {
     if (at === 0) return false;
+    // Without a title of its own, the same header starts a page of the same table.
+    if (line.cells[0] === header?.cells[0] && line.cells.join() === header?.cells.join()) return false;
     if (line.isApart && shape.kinds.size === 0) return header !== undefined && variesHeader(line, header);
     if (line.isApart || isNarrower(lines, at)) return startsTable(lines, at, shape);
     const next = line.filled.length === 1 ? at + 1 : at;
@@ -213,7 +215,11 @@ function isTotal(lines: readonly Line[], shape: Shape, isWhole: boolean): boolea
   const isOdd = shape.kinds.has(first)
     ? cellKindOf(last.cells[first]) === "text"
     : 2 * last.filled.length <= shape.width;
-  if (isOnlyTotal && (isOdd || (lacking.length > 1 && above.length > 3))) return true;
+  if (
+    isOnlyTotal &&
+    (isOdd || /^(?:column|overall) totals?$/i.test(labelOf(last)) || (lacking.length > 1 && above.length > 3))
+  )
+    return true;
   const parts = above.filter((line) => !/^(?:sub|grand )?-?total|total$/i.test(labelOf(line)));
   const lacksLabel = last.cells[first] === "" && parts.every(({ cells }) => cells[first] !== "");
   const isMarked = lacksLabel || hasWord;

@@ -52,6 +52,15 @@ export function withoutFillers(lines: readonly Line[]): readonly Line[] {
   });
 }
 
+/** Takes signs such as `-` for zeros if the rows have no other numbers, so that the columns of a table show. */
+export function withZeros(lines: readonly Line[]): readonly Line[] {
+  const isSign = (cell: string): boolean => /^[^\p{L}\d]+$/u.test(cell) && isPlaceholder(cell);
+  const head = lines.slice(0, shapeRows);
+  if (2 * head.filter(({ cells }) => cells.filter(isSign).length > 1).length <= head.length) return lines;
+  if (shapeOf(lines).kinds.size > 0) return lines;
+  return lines.map((line) => ({ ...line, cells: line.cells.map((cell) => (isSign(cell) ? "0" : cell)) }));
+}
+
 export function cellKindOf(cell: string = ""): CellKind {
   const text = cell.replace(footnoteMark, "").trimEnd();
   if (/^(?:1[89]|2[01])\d\d$/.test(text)) return "year";

@@ -1,6 +1,6 @@
 // Rewrites a CSV file so that it has only its table. The other lines become blank, so that all lines keep their numbers.
 import type { ScanNode } from "../../plan/plan-node.ts";
-import { isFilled, type TableRow } from "../text/odd-rows.ts";
+import { hasRowOptions, isFilled, skippedLabels, type TableRow } from "../text/odd-rows.ts";
 import type { Step } from "../text/repair-records.ts";
 import { createGap, createRowFilter, joinedNames, type Gap } from "../text/table-edges.ts";
 import {
@@ -36,7 +36,7 @@ export function planCut(
   hints: CsvHints,
   { form, options }: { readonly form: CsvForm | undefined; readonly options: ScanNode["options"] },
 ): CsvCut {
-  const { headerRows, until, skipLastRows, skipEmptyRows, unescapedQuotes } = options;
+  const { headerRows, unescapedQuotes } = options;
   const start = startOf(sample, hints);
   const titleLines = headerRows === undefined && form !== undefined ? form.titleLines : start.skipLines;
   const text = sample.text.slice(afterLines(sample.text, titleLines));
@@ -71,14 +71,13 @@ export function planCut(
       ? Array.from({ length: width }, (_, at) => joined[at] && csvField(joined[at], syntax)).join(separator)
       : top.slice(last?.start, last?.end ?? 0);
   const blankLines = titleLines + (last === undefined ? 0 : last.line - 1 + (header.length > 1 ? last.lineEnds : 0));
-  const choosesRows = until !== undefined || Number(skipLastRows) > 0 || skipEmptyRows === true;
   return {
     syntax,
     titleLines: blankLines,
     headLines: titleLines + headerLines,
     head: "\n".repeat(blankLines) + (last === undefined ? "" : `${names}\n`),
     header: last && { line: titleLines + last.line, values: last.values },
-    rows: choosesRows || unescapedQuotes === true ? options : undefined,
+    rows: hasRowOptions(options) || unescapedQuotes === true ? options : undefined,
     hasBlankRows: width === 1,
   };
 }
@@ -126,8 +125,9 @@ function createBodyStep(
   gap: Gap,
 ): Step {
   const syntax = syntaxOfBytes(given);
-  const keepsLines =
-    !hasBlankRows || (options["skipEmptyRows"] !== true && options["until"] === undefined && syntax.comment === "");
+  const leavesGaps =
+    options["skipEmptyRows"] === true || options["until"] !== undefined || skippedLabels(options).length > 0;
+  const keepsLines = !hasBlankRows || (!leavesGaps && syntax.comment === "");
   let output = "";
   let linesRead = 0;
   let linesWritten = 0;

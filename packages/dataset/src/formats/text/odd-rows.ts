@@ -20,9 +20,15 @@ export interface TableRow {
 /** The differences between the table of a file and the rows that the reader takes. */
 export interface TableLayout {
   readonly findings: readonly {
-    readonly kind: "start" | "noHeader" | "totals" | "labeledTotals" | "notes" | "emptyRows" | "syntax";
+    readonly kind: "start" | "noHeader" | "totals" | "labeledTotals" | "strays" | "notes" | "emptyRows" | "syntax";
     readonly what: string;
   }[];
+  /** Doubts that `options` leave open, each with its remedy. A read warns of the likely ones, and the printed call names all. */
+  readonly remarks: readonly { readonly what: string; readonly isLikely: boolean }[];
+  /** The first value of the table, and the number of its values. */
+  readonly size: { readonly label: string; readonly cellCount: number };
+  /** The same for the rest of the file if another table starts there, and the lines above it. */
+  readonly next?: (TableLayout["size"] & { readonly skipRows: number }) | undefined;
   /** The options that read the table, and the same as a sentence. */
   readonly options: AdvisedOptions;
   readonly advice: string;
@@ -49,18 +55,19 @@ export function warnOfLayout(
   layout: TableLayout | undefined,
   { schema, options }: Pick<ScanNode, "schema" | "options">,
 ): void {
-  const ofSums: readonly FindingKind[] = options["inferSchema"] === false ? [] : ["totals"];
+  if (layout === undefined || options["readsAsSpark"] === true) return;
+  const isInferred = schema === undefined && options["inferSchema"] !== false;
+  const ofSums: readonly FindingKind[] = isInferred ? ["totals", "strays"] : [];
   const hint =
     schema === undefined
       ? layoutHint(layout, "start", "notes", "emptyRows", "syntax", ...ofSums)
       : layoutHint(layout, "notes");
   // A malformed row has its own error or warning.
-  const isMalformed = ["mode", "quote", "escape", "unescapedQuotes"].some(
-    (name) => layout?.options[name] !== undefined,
-  );
-  if (hint === undefined || isMalformed || options["readsAsSpark"] === true) return;
-  const keep = layout?.refusal ? `; to keep the rows as they are, pass ${layout.refusal}` : "";
-  warnOnce("TUTTI_UNCLEAR_TABLE", hideSecrets(`${layout?.place}: ${hint}${keep}`));
+  if (["mode", "quote", "escape", "unescapedQuotes"].some((name) => layout.options[name] !== undefined)) return;
+  const warn = (what: string): void => warnOnce("TUTTI_UNCLEAR_TABLE", hideSecrets(`${layout.place}: ${what}`));
+  if (hint !== undefined) warn(`${hint}${layout.refusal && `; to keep the rows as they are, pass ${layout.refusal}`}`);
+  for (const { what, isLikely } of layout.remarks)
+    if (isLikely && isInferred) warn(`${what}; declare the columns with read.schema to turn this warning off`);
 }
 
 /** The sampled rows of one file. */
@@ -78,8 +85,18 @@ export function isFilled(text: string | undefined): text is string {
 }
 
 /** True if a reader has an option that takes rows out of the data, other than `skipRows`. */
-export function hasEdgeOptions({ headerRows, until, skipLastRows, skipEmptyRows }: ScanNode["options"]): boolean {
-  return (headerRows ?? until) !== undefined || Number(skipLastRows) > 0 || skipEmptyRows === true;
+export function hasEdgeOptions(options: ScanNode["options"]): boolean {
+  return options["headerRows"] !== undefined || hasRowOptions(options);
+}
+
+/** True if such an option applies to the rows below the header. */
+export function hasRowOptions({ until, skipLastRows, skipEmptyRows, skipRowsWith }: ScanNode["options"]): boolean {
+  return until !== undefined || Number(skipLastRows) > 0 || skipEmptyRows === true || Boolean(skipRowsWith);
+}
+
+/** Returns the strings of `skipRowsWith`. A scan has them as lines, and a proposal as a list. */
+export function skippedLabels({ skipRowsWith = [] }: AdvisedOptions): readonly string[] {
+  return [skipRowsWith].flat().flatMap((text) => String(text).match(/\S(?:[^\n]*\S)?/g) ?? []);
 }
 
 export function hasTotalWord(text: string | undefined): boolean {
@@ -117,32 +134,45 @@ export function mayHaveOddRows(names: Cells, rows: readonly TableRow[], hasEnd: 
   };
   if (usual.some((text, at) => at > 0 && isFilled(text) && !isFilled(names[at]))) return true;
   if (rows.slice(0, 3).some(({ values }) => hasWord(values))) return true;
+  // The reader has added a suffix to a name that differs from another one only in case.
+  const spellings = new Set(names.map((name) => name?.replace(/_1$/, "")));
+  if (new Set([...spellings].map((name) => name?.toLowerCase())).size < spellings.size) return true;
+  // A repeated header, a total, a heading, or the continuation of another row.
+  const isStray = (values: Cells): boolean =>
+    isFilled(values[0])
+      ? values[0] === names[0] || hasTotalWord(values[0]) || (names.length > 2 && values.findLastIndex(isFilled) === 0)
+      : isSparse(values) || hasTotalWord(values[1]);
   const breaksOff = (row: TableRow, at: number): boolean => {
     const before = rows[at - 1];
     return (
-      (row.plain === undefined && (row.values.length !== usual.length || !row.values.some(isFilled))) ||
+      (row.plain === undefined && (row.values.length !== usual.length || isStray(row.values))) ||
       (before !== undefined && row.line > before.line + (before.lineEnds ?? 0) + 1)
     );
   };
   if (names.length > 1 && rows.some(breaksOff)) return true;
+  const first = rows[0]?.values ?? [];
+  if (first.some((text) => /balance$|saldo/i.test(text ?? ""))) return true;
+  if (hasEnd && first.some((_, at) => mayBeSum(rows, at, "first"))) return true;
   return (
     last !== undefined &&
-    (isSparse(last) || hasWord(last) || last.some(hasTotalWord) || last.some((_, at) => mayBeSum(rows, at)))
+    (isSparse(last) || hasWord(last) || last.some(hasTotalWord) || last.some((_, at) => mayBeSum(rows, at, "last")))
   );
 }
 
-/** True if the last value of a column may be the sum of the others. A few rows disprove that, unless they have negative numbers. */
-function mayBeSum(rows: readonly TableRow[], at: number): boolean {
-  const last = rows.at(-1)?.values[at];
-  if (rows.length < 3 || !/^\W*\d[^a-z/:-]*$/.test(last ?? "")) return false;
-  const near = rows.slice(-20).map(({ values }) => values[at]);
+/** True if the first or last value of a column may be the sum of the others. A few rows disprove that, unless they have negative numbers. */
+function mayBeSum(rows: readonly TableRow[], at: number, end: "first" | "last"): boolean {
+  const own = rows.at(end === "first" ? 0 : -1)?.values[at];
+  if (rows.length < 3 || !/^\W*\d[^a-z/:-]*$/.test(own ?? "")) return false;
+  const near = (end === "first" ? rows.slice(0, 20).reverse() : rows.slice(-20)).map(({ values }) => values[at]);
   const decimal = decimalOf(near);
-  const total = amountOf(last, decimal);
+  const total = amountOf(own, decimal);
   const amounts = near.slice(0, -1).map((text) => amountOf(text, decimal) / total);
   const sumOf = (parts: readonly number[]): number => parts.reduce((a, b) => a + b, 0);
   const hasOneSign = amounts.every((part) => part >= 0);
   if (total === 0 || (hasOneSign && sumOf(amounts) > 1.001)) return false;
   const share = sumOf(rows.map(({ values }) => amountOf(values[at], decimal))) / total - 1;
+  // A table may list the parts of its first row at several levels.
+  if (end === "first") return Math.abs(share / Math.round(share) - 1) < 1e-3;
   // The rows may be only the end of a long table.
   return Math.abs(share - 1) < 1e-3 || (hasOneSign && share > 0 && share < 1 && rows.length >= 40);
 }

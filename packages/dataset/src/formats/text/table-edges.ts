@@ -1,8 +1,8 @@
-// The options `headerRows`, `until`, `skipLastRows` and `skipEmptyRows`, for CSV files and sheets alike.
+// The options `headerRows`, `until`, `skipLastRows`, `skipRowsWith` and `skipEmptyRows`, for CSV files and sheets alike.
 import { warnOnce } from "@tutti/stdx";
 import { hideSecrets } from "../../base/hide-secrets.ts";
 import type { ScanNode } from "../../plan/plan-node.ts";
-import { hasTotalWord, isFilled, type TableRow } from "./odd-rows.ts";
+import { hasTotalWord, isFilled, skippedLabels, type TableRow } from "./odd-rows.ts";
 
 /** Takes the next row below the header. `isApart`: an empty row that is not passed precedes it. */
 export type RowFilter<Row> = (row: Row, traits: { readonly isEmpty: boolean; readonly isApart: boolean }) => void;
@@ -34,8 +34,12 @@ interface FilterOptions<Row> {
 /** Passes on the rows of the table. It holds rows back until enough others have followed them. */
 export function createRowFilter<Row>(
   options: ScanNode["options"],
-  { keep, gap: { header, above, below }, tableRowOf }: FilterOptions<Row>,
+  { keep: take, gap: { header, above, below }, tableRowOf }: FilterOptions<Row>,
 ): RowFilter<Row> {
+  const labels = new Set<string | undefined>(skippedLabels(options));
+  const keep = (row: Row): void => {
+    if (labels.size === 0 || !tableRowOf(row).values.some((text) => labels.has(text?.trim()))) take(row);
+  };
   const skippedCount = Number(options["skipLastRows"] ?? 0);
   const held: { readonly row: Row; readonly isEmpty: boolean }[] = [];
   let filledCount = 0;

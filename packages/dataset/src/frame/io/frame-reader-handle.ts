@@ -23,7 +23,7 @@ export function createFrameReader(session: FrameSession, schema?: Schema, basePa
   const scan = <F>(format: FileFormat, paths: Paths, given?: object): F => {
     const isContent = isFileContent(paths);
     const names = isContent ? [] : checkPaths(format, paths);
-    const { types, nullValue, numberSymbols, ...checked } = checkReadOptions(`read.${format}`, {
+    const { types, nullValue, numberSymbols, skipRowsWith, ...checked } = checkReadOptions(`read.${format}`, {
       format,
       options: given ?? {},
     });
@@ -33,6 +33,7 @@ export function createFrameReader(session: FrameSession, schema?: Schema, basePa
     const options = {
       ...checked,
       ...(numberSymbols !== undefined && { numberSymbols: [numberSymbols].flat().join("\n") }),
+      ...(skipRowsWith !== undefined && { skipRowsWith: [skipRowsWith].flat().join("\n") }),
       ...(nullValues.length === 1 && { nullValue: nullValues.join() }),
       ...(basePath !== undefined && { basePath }),
       // Other machines do not see the temporary file.
@@ -118,6 +119,10 @@ const tableOptions: Readonly<Record<string, OptionCheck>> = {
   headerRows: [(value) => count[0](value) && value !== 0, "a positive integer"],
   until: [(value) => value === "emptyRow", '"emptyRow"'],
   skipLastRows: count,
+  skipRowsWith: [
+    (value) => [value].flat().every((one) => typeof one === "string" && /^[^\r\n]*\S[^\r\n]*$/.test(one)),
+    "one or several strings that are not blank and have no line break",
+  ],
   nullValue: strings,
   types,
   decimal: [(value) => value === "." || value === ",", '"." or ","'],

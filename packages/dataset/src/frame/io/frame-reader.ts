@@ -59,6 +59,8 @@ export interface CsvReadOptions extends TextReadOptions {
   readonly until?: "emptyRow";
   /** Number of last rows to skip, such as totals and notes. Empty rows around them are skipped too, and do not count. pandas: `skipfooter`. */
   readonly skipLastRows?: number;
+  /** Skips each row that has one of these strings as a whole value, such as `"Subtotal"`. It applies after `skipLastRows`. */
+  readonly skipRowsWith?: string | readonly string[];
   /** True if rows with only separators are skipped. Default: they are rows of NULL, with a warning. */
   readonly skipEmptyRows?: boolean;
   /** One or several strings that mean NULL, besides nothing between two separators. pandas: `na_values`. */
@@ -113,6 +115,8 @@ export interface ExcelReadOptions extends FileReadOptions {
   readonly until?: "emptyRow";
   /** Number of last rows to skip, such as totals and notes. Empty rows around them are skipped too, and do not count. pandas: `skipfooter`. */
   readonly skipLastRows?: number;
+  /** Skips each row that has one of these strings as a whole value, such as `"Subtotal"`. It applies after `skipLastRows`. */
+  readonly skipRowsWith?: string | readonly string[];
   /** One or several strings that mean NULL, besides an empty cell. */
   readonly nullValue?: string | readonly string[];
   /** The decimal separator of strings in declared columns of numbers. Default: a point. */

@@ -12,7 +12,7 @@ const optionNames: ReadonlyMap<string, string> = new Map([
     linesep: "lineEnding",
   }),
   ...`header quote escape comment encoding mode nullValue inferSchema dateFormat timestampFormat mergeSchema multiLine sheet skipRows
-    headerRows until skipLastRows skipEmptyRows unescapedQuotes numberSymbols expandedBytesMax compression rowsAt`
+    headerRows until skipLastRows skipRowsWith skipEmptyRows unescapedQuotes numberSymbols expandedBytesMax compression rowsAt`
     .split(/\s+/)
     .map((name) => [name.toLowerCase(), name] as const),
 ]);

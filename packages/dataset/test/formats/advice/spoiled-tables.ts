@@ -83,7 +83,6 @@ export function spoiledTable(prng: Prng): SpoiledTable {
     [[], ...other],
   );
   const gap = pick([], [], [[]]);
-  const cells = [...titles, ...header, ...body.slice(0, 4), ...gap, ...body.slice(4), ...totals, ...notes];
   const separator = pick(",", ";", "\t");
   const isPadded = pick(true, false);
   const field = pick<(cell: string) => string>(
@@ -91,12 +90,27 @@ export function spoiledTable(prng: Prng): SpoiledTable {
     (cell) => csvField(cell, { separator }),
     (cell) => (/^\d|^-/.test(cell) ? csvField(cell, { separator }) : `"${cell}"`),
   );
+  const lineEnd = pick("\n", "\r\n");
+  const sums = [spellAmount(sum("cents")), String(sum("units"))];
+  const balance = ["Opening balance", spellDate("2024", "01", "01"), spellAmount(7701), "1"];
+  const first = pick([], [], [balance], totals.length === 0 ? [["Country", "", ...sums]] : []);
+  // A printed report repeats its header on each page.
+  const between = [...gap, ...pick([], [], header.length === 1 ? header : [])];
+  const cells = [
+    ...titles,
+    ...header,
+    ...first,
+    ...body.slice(0, 4),
+    ...between,
+    ...body.slice(4),
+    ...totals,
+    ...notes,
+  ];
   const lines = cells.map((row) =>
     (isPadded ? names.map((_, at) => row[at] ?? "") : row)
       .map((cell) => (cell === "" || cell.startsWith('"') ? cell : field(cell)))
       .join(separator),
   );
-  const lineEnd = pick("\n", "\r\n");
   const rows = clean.map(({ town, day, cents, units }) => [town, day, cents / 100, units]);
   return { rows, cells, csv: encode(lines.join(lineEnd) + lineEnd, encoding) };
 }

@@ -87,6 +87,7 @@ export async function findCsv(
   // The warning about a row of units has the same advice.
   if (layout?.findings.length !== 1 || !strings.some(({ isShared }) => isShared)) warnOfLayout(layout, scan);
   const bareNulls = nullValuesOf(scan).filter((one) => looked.every((file) => file.bareNulls.includes(one)));
+  const isSampled = isInferred && looked.some(({ reachesEnd }) => !reachesEnd);
   const columns = names.map((name, index): FoundColumn => {
     const type = types[index] ?? stringType;
     const { kind } = declaredField(scan, name)?.type ?? type;
@@ -99,6 +100,7 @@ export async function findCsv(
       format,
       hasNoNull: false,
       sample: () => sampleOf(scan, looked, name),
+      firstValues: isSampled ? () => sampleOf(scan, looked, name, ({ parsed }) => parsed.slice(0, 16)) : undefined,
       isProven: () => isNumeric(type) && looked.every((file) => hasOnlyBareValues(file, name)),
     };
   });
@@ -134,7 +136,7 @@ function warnOfForm(
   const columns = names.flatMap((name, index) =>
     name === undefined ? [] : { name, values: rows.slice(0, 20).map(({ values }) => values[index]) },
   );
-  if (header === undefined) warnOfMissingHeader(place, columns);
+  if (header === undefined && /\d/.test(names.join())) warnOfMissingHeader(place, columns);
   if (lostNames.length > 0) {
     const lost = `the last names of the header, from ${JSON.stringify(lostNames[0])} on, are not read, because most rows have only ${names.length} values`;
     const remedy = "check that no values are missing before them, and declare the other columns with read.schema";

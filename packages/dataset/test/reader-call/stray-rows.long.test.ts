@@ -1,0 +1,166 @@
+import { writeFile } from "node:fs/promises";
+import path from "node:path";
+import { createPrng } from "@tutti/stdx";
+import { scaledSeeds } from "@tutti/testkit";
+import { expect, test } from "vitest";
+import { createContext, printReader, struct, t, type PrintReaderOptions } from "../../src/index.ts";
+import { collectWarnings } from "../collect-warnings.ts";
+import { openWithFolder } from "../open-with-folder.ts";
+
+const { tutti, directory } = await openWithFolder();
+let fileCount = 0;
+
+async function save(lines: readonly string[], ending: string = "csv"): Promise<string> {
+  const file = path.join(directory, `${(fileCount += 1)}.${ending}`);
+  await writeFile(file, `${lines.join("\n")}\n`);
+  return file;
+}
+
+async function saveSheet(lines: readonly string[]): Promise<string> {
+  const file = path.join(directory, `${(fileCount += 1)}.xlsx`);
+  const text = t.string.nullable();
+  const rows = lines.map((line) => line.split(",")).map(([a, b, c]) => ({ a: a || null, b: b || null, c: c || null }));
+  const sheet = tutti.createDataFrame(rows, struct({ a: text, b: text, c: text }));
+  await writeFile(file, await sheet.write.toBuffer("excel", { header: false }));
+  return file;
+}
+
+async function warningsOf(file: string, options: object = {}): Promise<string> {
+  const format = file.endsWith("csv") ? "csv" : "excel";
+  return (await collectWarnings(() => tutti.read[format](file, options).count())).warnings.join("\n");
+}
+
+/** Returns the printed call with each comment on one line. */
+async function printed(file: string, options: PrintReaderOptions = {}): Promise<string> {
+  return (await printReader(file, { ...options, print: false })).replaceAll("\n//  ", "");
+}
+
+const head = "town,men,women";
+const towns = ["Graz,1203,1311", "Linz,2417,2522", "Wels,631,647", "Enns,118,129"];
+const payments = ["2024-01-02,Rent,-800.5", "2024-01-03,Pay,2100.25", "2024-01-05,Food,-31.75", "2024-01-09,Gas,-60.1"];
+
+test.each([
+  ["a total in the first row", [head, "Austria,4369,4609", ...towns], '"Austria"'],
+  ["a repeated header", [head, ...towns, head, ...towns], '"town"'],
+  ["a balance", ["day,text,sum", "2024-01-01,Opening balance,77.5", ...payments], '"Opening balance"'],
+  ["a lone line below the header", ["day,text,sum", "Card 49XX39,,", ...payments], '"Card 49XX39"'],
+])("%s causes a warning, and the printed call leaves it out", async (_, lines, label) => {
+  const file = await save(lines);
+  expect(await warningsOf(file)).toContain(`pass skipRowsWith: ${label}`);
+  expect(await printed(file)).toContain(`\n  skipRowsWith: ${label},`);
+  expect(await warningsOf(await save(lines), { skipRowsWith: JSON.parse(label) as string })).toBe("");
+  expect(await warningsOf(await save(lines), { skipRowsWith: [] })).toBe("");
+});
+
+test.each([
+  [
+    "subtotals",
+    [head, ...towns.slice(0, 2), "Total east,3620,3833", ...towns.slice(2), "Total west,749,776", "Ried,5,6"],
+    'skipRowsWith: ["Total east", "Total west"]',
+  ],
+  ["headings", [head, "East,,", ...towns.slice(0, 2), "West,,", ...towns.slice(2)], 'skipRowsWith: ["East", "West"]'],
+  [
+    "continuations",
+    ["day,text,sum", ...Array.from({ length: 20 }, (_, at) => [...payments, `,part ${at},`]).flat(), ...payments],
+    'filter(col("day").isNotNull())',
+  ],
+])("%s stay in the printed call, and both reads name the remedy", async (_, lines, remedy) => {
+  const file = await save(lines);
+  expect(await warningsOf(file)).toContain(remedy);
+  const code = await printed(file);
+  expect(code).toContain(remedy);
+  expect(code).not.toContain("\n  skip");
+});
+
+test("the printed call names a row that sums up the rows below it", async () => {
+  const lines = [head, "Ried,5,6", "East,3620,3833", ...towns];
+  expect(await printed(await save(lines))).toMatch(/\/\/.*"East".*totals.*skipRowsWith: "East"/);
+});
+
+test.each(scaledSeeds(20))("the clean table %i causes no warning, and keeps its rows", async (seed) => {
+  const prng = createPrng(seed);
+  const bound = 10 ** (1 + (seed % 5));
+  const rows = Array.from({ length: 3 + prng.nextBelow(60) }, () => [prng.nextBelow(bound), prng.nextBelow(bound)]);
+  if (seed % 2 === 0) rows.sort(([a = 0], [b = 0]) => b - a);
+  const file = await save([head, ...rows.map((row, at) => `Town ${at},${at === 1 ? "," : row.join()}`)]);
+  expect(await warningsOf(file)).toBe("");
+  expect(await printed(file)).not.toContain("\n  skip");
+});
+
+test("skipRowsWith compares whole values, after skipLastRows has counted", async () => {
+  const lines = [head, " Süd ,1,2", "Südost,3,4", "Graz,5,x", "Linz,7,8", "Süd,9,9"];
+  const options = { skipRowsWith: ["Süd", "x"], skipLastRows: 1, inferSchema: false };
+  const frames = [tutti.read.csv(await save(lines), options), tutti.read.excel(await saveSheet(lines), options)];
+  for (const frame of frames) expect((await frame.collect()).map((row) => row["town"])).toEqual(["Südost", "Linz"]);
+  expect(() => tutti.read.csv("a.csv", { skipRowsWith: "" })).toThrow("skipRowsWith must be");
+});
+
+test("a short line below the header does not make the printed call permissive", async () => {
+  const code = await printed(await save(["day,text,sum", "Card 49XX39", ...payments]));
+  expect(code).toContain("day: t.date");
+  expect(code).not.toContain("permissive");
+});
+
+test("a sheet whose values are all withheld has a header and a total, too", async () => {
+  const lines = ["area,Jobs,", ",number,conf", "Graz,-,-", "Linz,-,-", "Wels,-,-", "Column Total,-,-"];
+  expect(await warningsOf(await saveSheet(lines))).toContain("headerRows: 2, skipLastRows: 1");
+});
+
+test("names that differ only in case cause a warning", async () => {
+  const lines = ["year,r,R", "2020,1,2", "2021,3,5"];
+  for (const file of [await save(lines), await saveSheet(lines)])
+    expect(await warningsOf(file)).toContain('"r" and "R" differ only in case, so the second column is named "R_1"');
+  expect(await warningsOf(await save(["year,r,R_1", "2020,1,2", "2021,3,5"]))).toBe("");
+});
+
+test("the printed call finds the titles above a given number of header rows", async () => {
+  const lines = ["People by town", "", "town,men,women", ",(all),(all)", ...towns];
+  for (const file of [await save(lines), await saveSheet(lines)])
+    expect(await printed(file, { headerRows: 2 })).toContain("\n  skipRows: 2,");
+});
+
+test("the printed call takes the largest of stacked tables, and names the options of the others", async () => {
+  const many = [...towns, ...towns, ...towns];
+  const code = await printed(await save(["day,text,sum", ...payments, "", head, ...many, "", "item,kg,g", "a,1,2"]));
+  expect(code).toMatch(/men: t.long[^]*\n {2}skipRows: 6,\n {2}until: "emptyRow"/);
+  expect(code).toMatch(/\/\/.*another table.*until: "emptyRow"[^]*\/\/.*another table.*skipRows: 20/);
+});
+
+test("the printed call takes the largest section of a file with several kinds of records", async () => {
+  const trades = ["Trade,A,1,2.5,x", "Trade,B,2,3.5,y", "Trade,C,7,1.5,z"];
+  const code = await printed(await save(["Info,Name,Value", "Info,Bank,B", "Cash,5", ...trades, "Fee,a,b,1"]));
+  expect(code).toContain("\n  skipRows: 3,\n  skipLastRows: 1,\n  header: false,");
+  expect(code).toMatch(/\/\/.*"Fee".*skipRows: 6/);
+});
+
+test("a JSON object with an id is a row, unless its array has the name of a page", async () => {
+  const list = Array.from({ length: 9 }, (_, id) => ({ id, priority: "high" }));
+  const entity = await printed(await save([JSON.stringify({ policy: { id: 1, title: "a", metrics: list } })], "json"));
+  expect(entity).toContain('rowsAt can also read the rows of "policy.metrics"');
+  expect(await printed(await save([JSON.stringify({ id: 1, results: list })], "json"))).toContain('rowsAt: "results"');
+});
+
+test("the printed call names the language of months that no pattern reads", async () => {
+  const code = await printed(await save(["day,sum", "24 lug 2024,1", "22 giu 2024,5", "3 gen 2024,2"]));
+  expect(code).toMatch(/Column "day".*Italian/);
+});
+
+test("a late integer that a column of doubles rounds is reported if the column is large, or on request", async () => {
+  const fileOf = (first: string): Promise<string> =>
+    save(["id,v", ...Array.from({ length: 100_000 }, () => `1,${first}`), "2,9007199254740994", "3,9007199254740993"]);
+  const { result, warnings } = await collectWarnings(async () =>
+    tutti.read.csv(await fileOf("1234567890123.5")).count(),
+  );
+  expect(result).toBe(100_002);
+  expect(warnings).toEqual([expect.stringContaining('column "v": 9007199254740993 is rounded')]);
+  const small = await fileOf("1.5");
+  await using strict = createContext({ failOnWarnings: ["TUTTI_UNCLEAR_VALUES"] });
+  await expect(strict.read.csv(small).collect()).rejects.toThrow("9007199254740993 is rounded");
+});
+
+test("the printed call does not declare a double for a column with a late long integer", async () => {
+  const names = Array.from({ length: 40 }, (_, at) => `v${at}`);
+  const rows = Array.from({ length: 10_001 }, () => names.map(() => "1.5").join());
+  const last = names.map((_, at) => (at === 0 ? "9007199254740993" : "2.5")).join();
+  expect(await printed(await save([names.join(), ...rows, last]))).toMatch(/v0: t.string.*\n.*v1: t.double/);
+});
