@@ -82,7 +82,10 @@ export function foreignMonthComments(columns: readonly SampledColumn[], proposal
     const form = /^\d\d?\.?[ /-](?:de )?(\p{L}{3,})\.?[ /-](?:de )?\d\d/u;
     const words = new Set(texts.slice(0, 1000).map((text) => form.exec(text.trim())?.[1]?.toLowerCase()));
     if (words.has(undefined)) return [];
-    const language = languages.find((one) => words.isSubsetOf(monthNamesOf(one)));
+    const language = languages.find((one) => {
+      const names = monthNamesOf(one);
+      return [...words].every((word) => names.has(word));
+    });
     if (language === undefined || language === "en") return [];
     const what = `dates with the months in ${new Intl.DisplayNames("en", { type: "language" }).of(language)}`;
     const remedy = "replace the months by their numbers with regexpReplace, and then use toDate";

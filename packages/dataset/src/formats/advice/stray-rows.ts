@@ -2,7 +2,7 @@
 import { hasTotalWord } from "../text/odd-rows.ts";
 import { quoted, valueCode } from "./advised-options.ts";
 import { findSumRows } from "./sum-rows.ts";
-import { cellKindOf, shapeOf, type Line, type Shape } from "./table-lines.ts";
+import { cellKindOf, namesBalance, shapeOf, type Line, type Shape } from "./table-lines.ts";
 
 /** Rows of one kind. */
 export interface Strays {
@@ -29,8 +29,6 @@ export interface Table {
 }
 
 const labelsMax = 20;
-const balanceLabel =
-  /^(?:(?:opening|closing|beginning|ending) balance|balance (?:brought|carried) forward|(?:anfangs|end)saldo|saldovortrag.*)$/i;
 
 /** The description of one row of each kind, and of several. */
 const descriptions = {
@@ -84,7 +82,7 @@ function rulesForWords(lines: readonly Line[], header: Line | undefined, shape: 
     {
       kind: "balance",
       certainty: kinds.some(([, kind]) => kind === "date") ? "sure" : "possible",
-      fits: ({ cells }) => cells.some((cell) => balanceLabel.test(cell)),
+      fits: ({ cells }) => cells.some(namesBalance),
     },
     {
       kind: "heading",
@@ -131,7 +129,7 @@ function startsWithHeading([line, next]: readonly Line[], bare: ReadonlySet<Line
 /** Returns the words of a row, those for totals and balances first. */
 function wordsOf({ cells }: Line): readonly string[] {
   const words = cells.filter((cell) => cellKindOf(cell) === "text" && !/[\r\n]/.test(cell));
-  return [...words.filter((word) => hasTotalWord(word) || balanceLabel.test(word)), ...words];
+  return [...words.filter((word) => hasTotalWord(word) || namesBalance(word)), ...words];
 }
 
 function labelsOf(own: readonly Line[], others: readonly Line[]): readonly string[] | undefined {

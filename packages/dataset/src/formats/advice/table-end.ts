@@ -8,6 +8,7 @@ import {
   isData,
   isSolid,
   linesOf,
+  namesBalance,
   shapeOf,
   type Line,
   type Shape,
@@ -57,8 +58,12 @@ export function findEnd(lines: readonly Line[], header: Line | undefined, { hasE
   const first = last < 0 ? -1 : own.findIndex((line, at) => at > last && isBeyond(line));
   const notes = first < 0 ? own.length : first;
   let totals = notes;
-  while (notes - totals < totalsMax && totals > 2 && isTotal(own.slice(0, totals), shape, isWhole || hasOtherTable))
-    totals -= 1;
+  const endsWithTotal = (rows: readonly Line[]): boolean => {
+    // A total may or may not count an opening balance.
+    const hasBalance = rows[0]?.cells.some(namesBalance) === true;
+    return (hasBalance ? [rows, rows.slice(1)] : [rows]).some((one) => isTotal(one, shape, isWhole || hasOtherTable));
+  };
+  while (notes - totals < totalsMax && totals > 2 && endsWithTotal(own.slice(0, totals))) totals -= 1;
   const below = own.slice(notes);
   const isSure =
     !hasOtherTable &&

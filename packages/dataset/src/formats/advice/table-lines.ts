@@ -72,6 +72,12 @@ export function cellKindOf(cell: string = ""): CellKind {
   return text === "" || isPlaceholder(text) ? "none" : "text";
 }
 
+export function namesBalance(cell: string): boolean {
+  return /^(?:(?:opening|closing|beginning|ending) balance|balance (?:brought|carried) forward|(?:anfangs|end)saldo|saldovortrag.*)$/i.test(
+    cell,
+  );
+}
+
 /** Number of first rows that decide the shape. */
 const shapeRows = 200;
 

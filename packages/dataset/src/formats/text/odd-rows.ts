@@ -170,9 +170,10 @@ function mayBeSum(rows: readonly TableRow[], at: number, end: "first" | "last"):
   const sumOf = (parts: readonly number[]): number => parts.reduce((a, b) => a + b, 0);
   const hasOneSign = amounts.every((part) => part >= 0);
   if (total === 0 || (hasOneSign && sumOf(amounts) > 1.001)) return false;
+  if (end === "first" && amounts.some((part) => Math.abs(part) >= 1)) return false;
   const share = sumOf(rows.map(({ values }) => amountOf(values[at], decimal))) / total - 1;
   // A table may list the parts of its first row at several levels.
-  if (end === "first") return Math.abs(share / Math.round(share) - 1) < 1e-3;
+  if (end === "first") return [1, 2, 3, 4].some((levels) => Math.abs(share / levels - 1) < 1e-3);
   // The rows may be only the end of a long table.
   return Math.abs(share - 1) < 1e-3 || (hasOneSign && share > 0 && share < 1 && rows.length >= 40);
 }

@@ -32,11 +32,14 @@ export async function layoutOfCsv(
 
 function mayBeOdd(
   { names, rows, separator }: CsvForm,
-  { reachesEnd, tail }: TextSample & { readonly tail: string | undefined },
+  { text, reachesEnd, tail }: TextSample & { readonly tail: string | undefined },
   hints: CsvHints,
 ): boolean {
   if (names.length === 1)
     return hints.separator === undefined && rows.slice(0, 60).some(({ values }) => /[;\t]/.test(values[0] ?? ""));
+  // Among strings, a repeated header is a plain row.
+  const top = text.slice(0, text.indexOf("\n") + 1);
+  if (hints.hasHeader && top.trim() !== "" && text.includes(`\n${top}`)) return true;
   // The reader has named the columns that the header leaves empty.
   const header = hints.hasHeader ? names.map((name) => name?.replace(/^column\d+$/, "")) : names;
   if (mayHaveOddRows(header, rows, reachesEnd) || rows.some(({ isMisquoted }) => isMisquoted)) return true;
