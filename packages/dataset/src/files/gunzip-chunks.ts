@@ -4,7 +4,6 @@ import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import { hideSecrets } from "../base/hide-secrets.ts";
 import type { FileReader } from "./file-access.ts";
-import { plainName } from "./location.ts";
 import { readChunks } from "./read-chunks.ts";
 
 /** Decompresses all members of a gzip file. `name` is for messages. */
@@ -25,7 +24,7 @@ export async function checkPadding(rest: AsyncIterable<Buffer>, name: string, of
   const remedy = "write or copy it again";
   for await (const chunk of rest) {
     if (chunk.equals(Buffer.alloc(chunk.length))) continue;
-    const what = `${hideSecrets(plainName(name))}: data follows the zero bytes at offset ${offset}`;
+    const what = `${hideSecrets(name)}: data follows the zero bytes at offset ${offset}`;
     if (chunk.find((byte) => byte !== 0) === memberStart)
       throw new DatasetError("unreadable", `cannot read ${what}, so the compressed file is damaged; ${remedy}`);
     warnOnce("TUTTI_UNCLEAR_TABLE", `${what}, and is not read; if it is no trailer, ${remedy}`);

@@ -2,7 +2,7 @@ import { pipeline, Readable, type Transform } from "node:stream";
 import { constants, createGunzip, createZstdDecompress, type ZlibOptions } from "node:zlib";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { checkPadding } from "../../files/gunzip-chunks.ts";
-import { baseName } from "../../files/location.ts";
+import { baseName, plainName } from "../../files/location.ts";
 import { chunkBytes, chunksOf, chunksOfWhole, openReader, type OpenFile } from "../../files/read-file.ts";
 import { zstdFrames } from "../../files/zstd-frames.ts";
 
@@ -86,7 +86,7 @@ async function* gunzipped(
   if (end === readBytes) return;
   const file = await open(path);
   try {
-    await checkPadding(chunksOf(file, end, Infinity), path, end);
+    await checkPadding(chunksOf(file, end, Infinity), plainName(path), end);
   } finally {
     await file.close();
   }
