@@ -52,6 +52,8 @@ export interface ApacheOptions {
   readonly directory?: string;
   /** Additional lines for the configuration. */
   readonly lines?: readonly string[];
+  /** Additional system properties, such as `jute.maxbuffer=1000`. */
+  readonly properties?: readonly string[];
 }
 
 const startMsMax = 60_000;
@@ -101,7 +103,12 @@ export function runApache(
 
 function startProcess(
   classPath: string,
-  { directory, port, lines }: { readonly directory: string; readonly port: number; readonly lines: readonly string[] },
+  {
+    directory,
+    port,
+    lines = [],
+    properties = [],
+  }: ApacheOptions & { readonly directory: string; readonly port: number },
 ): ApacheProcess {
   const base = [
     `dataDir=${directory}`,
@@ -113,7 +120,7 @@ function startProcess(
   ];
   const config = path.join(directory, "zoo.cfg");
   writeFileSync(config, `${[...base, ...lines].join("\n")}\n`);
-  return runApache(classPath, { config, port, properties: ["zookeeper.extendedTypesEnabled=true"] });
+  return runApache(classPath, { config, port, properties: ["zookeeper.extendedTypesEnabled=true", ...properties] });
 }
 
 /** Starts a standalone Apache ZooKeeper server. */
@@ -125,7 +132,7 @@ export async function startApache(
   const directory = options.directory ?? mkdtempSync(path.join(tmpdir(), "tutti-apache-"));
   const [port = 0] = await freePorts(1);
   const lines = [`tickTime=${tickTimeMs}`, ...(options.lines ?? [])];
-  const { serving, kill } = startProcess(classPath, { directory, port, lines });
+  const { serving, kill } = startProcess(classPath, { ...options, directory, port, lines });
   await serving();
   return {
     address: { host: "127.0.0.1", port },
@@ -149,7 +156,7 @@ interface ApacheMember {
 export async function startApacheEnsemble(
   classPath: string,
   tickTimeMs: number,
-  { lines = [] }: Pick<ApacheOptions, "lines"> = {},
+  { lines = [], properties = [] }: Omit<ApacheOptions, "directory"> = {},
 ): Promise<ApacheServer & { readonly ports: readonly number[]; readonly members: readonly ApacheMember[] }> {
   const root = mkdtempSync(path.join(tmpdir(), "tutti-apache-"));
   const ids = [1, 2, 3];
@@ -166,7 +173,7 @@ export async function startApacheEnsemble(
     mkdirSync(directory);
     writeFileSync(path.join(directory, "myid"), `${id}\n`);
     const start = (): ApacheProcess =>
-      startProcess(classPath, { directory, port, lines: [...limits, ...members, ...lines] });
+      startProcess(classPath, { directory, port, properties, lines: [...limits, ...members, ...lines] });
     let running = start();
     return {
       dataDirectory: path.join(directory, "version-2"),

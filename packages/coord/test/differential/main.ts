@@ -15,6 +15,8 @@ import { documentedOutcomes } from "./documented-outcomes.ts";
 
 /** Long enough that no session expires on a busy machine. */
 const tickTimeMs = 2000;
+/** Longer than any run, because the two servers would remove empty containers between different requests. */
+const reapIntervalMs = 2 ** 31 - 1;
 /** Failed requests test less, because many fail in the same way. */
 const succeededShareMin = 0.4;
 /** A long run must have each documented outcome at least this often. */
@@ -36,13 +38,14 @@ interface Servers {
 }
 
 async function startTheirs(classPath: string, count: number): Promise<Servers> {
-  if (count > 1) return startApacheEnsemble(classPath, tickTimeMs);
-  const server = await startApache(classPath, tickTimeMs);
+  const properties = [`znode.container.checkIntervalMs=${reapIntervalMs}`];
+  if (count > 1) return startApacheEnsemble(classPath, tickTimeMs, { properties });
+  const server = await startApache(classPath, tickTimeMs, { properties });
   return { ports: [server.address.port], close: () => server.close() };
 }
 
 async function startOurs(count: number): Promise<Servers> {
-  const options = { tickTimeMs, extendedTypesEnabled: true };
+  const options = { tickTimeMs, reapIntervalMs, extendedTypesEnabled: true };
   if (count === 1) {
     const server = await startServer(options);
     return { ports: [server.address.port], close: () => server.close() };
