@@ -23,11 +23,14 @@ export function releaseTree(release: string): Project {
 /** Returns a folder in which a release runs from its sources, with the other packages of this checkout. It needs `--conditions=@tutti/source`. */
 export function releaseSources(release: string): string {
   const { folder } = releaseTree(release);
-  for (const name of globSync("packages/*/node_modules/{[!@.]*,@*/*}", { cwd: root })) {
-    const target = realpathSync(path.join(root, name));
-    const link = path.join(folder, name);
-    mkdirSync(path.dirname(link), { recursive: true });
-    symlinkSync(name.includes("@tutti") ? path.join(folder, path.relative(root, target)) : target, link);
-  }
+  const link = (target: string, name: string): void => {
+    mkdirSync(path.dirname(path.join(folder, name)), { recursive: true });
+    symlinkSync(target, path.join(folder, name));
+  };
+  for (const name of globSync("packages/*/node_modules/{[!@.]*,@*/*}", { cwd: root }))
+    if (!name.includes("@tutti")) link(realpathSync(path.join(root, name)), name);
+  // A release may have private packages that this checkout lacks.
+  for (const name of globSync("packages/*/package.json", { cwd: folder }).map((file) => path.dirname(file)))
+    link(path.join(folder, name), `node_modules/@tutti/${path.basename(name)}`);
   return folder;
 }
