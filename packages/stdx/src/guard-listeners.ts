@@ -35,11 +35,12 @@ export function runGuarded(run: () => void): void {
 
 /**
  * Isolates the listeners of a new emitter from each other. If one throws, the others still get the event, and `emit`
- * returns normally. A listener for an event that does not exist causes a warning.
+ * returns normally. A listener for an event that does not exist causes a warning. `onAdd` runs before each listener is added.
  */
 export function guardListeners<Emitter extends Registry, Events>(
   emitter: Emitter,
   events: EventNames<Events>,
+  onAdd?: () => void,
 ): Emitter {
   const guarded = new WeakMap<Listener, Listener>();
   const guard = (listener: unknown): unknown => {
@@ -57,7 +58,10 @@ export function guardListeners<Emitter extends Registry, Events>(
     const register = emitter[name].bind(emitter) as Register;
     Object.defineProperty(emitter, name, {
       value: (event: unknown, listener: unknown, ...more: unknown[]) => {
-        if (name !== "off") checkEvent(event, events);
+        if (name !== "off") {
+          checkEvent(event, events);
+          onAdd?.();
+        }
         return register(event, guard(listener), ...more);
       },
     });

@@ -51,7 +51,9 @@ export interface WireTarget {
 
 /** Executes the effects of `ConnectionLife`, and matches replies with calls. */
 export class WireSession {
-  readonly events: EventEmitter<SessionEvents> = guardListeners(new EventEmitter(), eventNames);
+  readonly events: EventEmitter<SessionEvents> = guardListeners(new EventEmitter(), eventNames, () => {
+    if (this.#isDormant) this.#clock.soon(() => this.#resumeIfUsed());
+  });
   /** Prefix for all paths of the caller; empty for none. */
   readonly chroot: string;
   readonly watches: WatchRegistry = new WatchRegistry();

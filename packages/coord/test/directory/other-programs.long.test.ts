@@ -152,6 +152,19 @@ describe.skipIf(process.platform === "win32").each([
     });
   });
 
+  test.each(["on", "once"] as const)("a listener that %s adds after the removal gets a new session", async (method) => {
+    const directory = newDirectory();
+    const session = await open(directory, { renew: true });
+    const states: string[] = [];
+    await warningsOf(async () => {
+      rmSync(directory, { recursive: true, maxRetries: 3 });
+      await expect.poll(() => session.id).toBe(0n);
+      await new Promise(setImmediate);
+      session.events[method]("state", ({ to }) => states.push(to));
+      await expect.poll(() => states).toEqual(["connected"]);
+    });
+  });
+
   test("a write that meets the removal fails, and is not repeated in the new tree", async () => {
     const directory = newDirectory();
     const session = await open(directory, { renew: true });
