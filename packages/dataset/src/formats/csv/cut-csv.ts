@@ -1,6 +1,6 @@
 // Rewrites a CSV file so that it has only its table. The other lines become blank, so that all lines keep their numbers.
 import type { ScanNode } from "../../plan/plan-node.ts";
-import { hasRowOptions, isFilled, skippedLabels, type TableRow } from "../text/odd-rows.ts";
+import { hasRowOptions, isFilled, type TableRow } from "../text/odd-rows.ts";
 import type { Step } from "../text/repair-records.ts";
 import { createGap, createRowFilter, joinedNames, type Gap } from "../text/table-edges.ts";
 import {
@@ -117,6 +117,8 @@ const wholeLines: Step = ({ text, reachesEnd }) => {
 interface BodyRow extends TableRow {
   readonly text: string;
   readonly lineEnds: number;
+  /** True if it is one of several lines of a misquoted record, and has the values of them all. */
+  readonly isPart: boolean;
 }
 
 function createBodyStep(
@@ -125,13 +127,17 @@ function createBodyStep(
   gap: Gap,
 ): Step {
   const syntax = syntaxOfBytes(given);
-  const leavesGaps =
-    options["skipEmptyRows"] === true || options["until"] !== undefined || skippedLabels(options).length > 0;
+  const leavesGaps = options["skipEmptyRows"] === true || options["until"] !== undefined;
   const keepsLines = !hasBlankRows || (!leavesGaps && syntax.comment === "");
   let output = "";
   let linesRead = 0;
   let linesWritten = 0;
   let lastLineEnd = "\n";
+  const write = ({ line, lineEnds }: BodyRow, text: string): void => {
+    output += "\n".repeat(keepsLines ? line - 1 - linesWritten : 0) + text;
+    linesWritten = line + lineEnds;
+  };
+  const keep = (row: BodyRow): void => write(row, `${row.text}\n`);
   const filter = createRowFilter<BodyRow>(options, {
     gap,
     tableRowOf: ({ line, lineEnds, values }) => ({
@@ -139,9 +145,11 @@ function createBodyStep(
       lineEnds,
       values: values.map((value) => value && Buffer.from(value, "latin1").toString()),
     }),
-    keep({ text, line, lineEnds }) {
-      output += `${"\n".repeat(keepsLines ? line - 1 - linesWritten : 0)}${text}\n`;
-      linesWritten = line + lineEnds;
+    keep,
+    skip(row) {
+      if (row.isPart) keep(row);
+      // A blank line in its place would be a row.
+      else if (hasBlankRows) write(row, "");
     },
   });
   return ({ text, reachesEnd }) => {
@@ -159,7 +167,13 @@ function createBodyStep(
       for (const [at, part] of parts.entries()) {
         if (part === "") continue;
         filter(
-          { text: part, values, line: linesRead + line + at, lineEnds: isMisquoted ? 0 : lineEnds },
+          {
+            text: part,
+            values,
+            line: linesRead + line + at,
+            lineEnds: isMisquoted ? 0 : lineEnds,
+            isPart: parts.length > 1,
+          },
           { isEmpty, isApart: at === 0 ? isApart : parts[at - 1] === "" },
         );
       }

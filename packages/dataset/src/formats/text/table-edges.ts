@@ -26,6 +26,8 @@ export function createGap(header: TableRow | undefined): Gap {
 
 interface FilterOptions<Row> {
   readonly keep: (row: Row) => void;
+  /** Takes the rows that have a string of `skipRowsWith`. */
+  readonly skip?: (row: Row) => void;
   /** The filter fills it. */
   readonly gap: Gap;
   readonly tableRowOf: (row: Row) => TableRow;
@@ -34,11 +36,12 @@ interface FilterOptions<Row> {
 /** Passes on the rows of the table. It holds rows back until enough others have followed them. */
 export function createRowFilter<Row>(
   options: ScanNode["options"],
-  { keep: take, gap: { header, above, below }, tableRowOf }: FilterOptions<Row>,
+  { keep: take, skip, gap: { header, above, below }, tableRowOf }: FilterOptions<Row>,
 ): RowFilter<Row> {
   const labels = new Set<string | undefined>(skippedLabels(options));
   const keep = (row: Row): void => {
     if (labels.size === 0 || !tableRowOf(row).values.some((text) => labels.has(text?.trim()))) take(row);
+    else skip?.(row);
   };
   const skippedCount = Number(options["skipLastRows"] ?? 0);
   const held: { readonly row: Row; readonly isEmpty: boolean }[] = [];
