@@ -3,7 +3,7 @@ import path from "node:path";
 import { createPrng } from "@tutti/stdx";
 import { scaledSeeds } from "@tutti/testkit";
 import { expect, test } from "vitest";
-import { createContext, printReader, struct, t, type PrintReaderOptions } from "../../src/index.ts";
+import { col, createContext, max, printReader, struct, t, type PrintReaderOptions } from "../../src/index.ts";
 import { collectWarnings } from "../collect-warnings.ts";
 import { openWithFolder } from "../open-with-folder.ts";
 
@@ -95,6 +95,38 @@ test("skipRowsWith compares whole values, after skipLastRows has counted", async
   expect(() => tutti.read.csv("a.csv", { skipRowsWith: "" })).toThrow("skipRowsWith must be");
 });
 
+test("skipRowsWith does not skip the rows that a stray quote has swallowed", async () => {
+  const file = await save(["k,a", "x,1", 'Subtotal,"5', "y,2", 'z,"4"x', "q,5"]);
+  await expect(tutti.read.csv(file, { skipRowsWith: "Subtotal" }).collect()).rejects.toThrow("quote");
+});
+
+test("skipRowsWith keeps the blank lines of a file with one column, which are NULL", async () => {
+  const file = await save(["k", "x", "", "Subtotal", "", "y", "Subtotal", "z"]);
+  const rows = await tutti.read.csv(file, { skipRowsWith: "Subtotal" }).collect();
+  expect(rows.map((row) => row["k"])).toEqual(["x", null, null, "y", "z"]);
+});
+
+test("payments to a shop with Total in its name are no totals, although one equals the sum of its neighbors", async () => {
+  const shops = ["TotalEnergies,61", "Lidl,12", "Aldi,35", "TotalEnergies,47", "Rewe,9", "TotalEnergies,58", "Lidl,3"];
+  expect(await warningsOf(await save(["shop,amount", ...shops, "Total Wine,20", "Total Wine,33"]))).toBe("");
+});
+
+test("a doubtful row in one file does not hide the total of the next file", async () => {
+  const files = [await save([head, ...towns, "Ried,,", "Hall,5,6"]), await save([head, ...towns, "Austria,4369,4609"])];
+  const { warnings } = await collectWarnings(() => tutti.read.csv(files).count());
+  expect(warnings).toEqual([expect.stringContaining('"Austria"')]);
+});
+
+test("only the first eight files of a read are searched for rows inside the table", async () => {
+  const warningCountAt = async (position: number): Promise<number> => {
+    const files: string[] = [];
+    for (let at = 0; at <= position; at += 1)
+      files.push(await save([head, ...(at === position ? ["Austria,4369,4609"] : []), ...towns]));
+    return (await collectWarnings(() => tutti.read.csv(files).count())).warnings.length;
+  };
+  expect([await warningCountAt(7), await warningCountAt(8)]).toEqual([1, 0]);
+});
+
 test("a short line below the header does not make the printed call permissive", async () => {
   const code = await printed(await save(["day,text,sum", "Card 49XX39", ...payments]));
   expect(code).toContain("day: t.date");
@@ -145,14 +177,15 @@ test("the printed call names the language of months that no pattern reads", asyn
   expect(code).toMatch(/Column "day".*Italian/);
 });
 
-test("a late integer that a column of doubles rounds is reported if the column is large, or on request", async () => {
+test("a late integer that a column of doubles rounds is reported if a query uses that large column, or on request", async () => {
   const fileOf = (first: string): Promise<string> =>
     save(["id,v", ...Array.from({ length: 100_000 }, () => `1,${first}`), "2,9007199254740994", "3,9007199254740993"]);
-  const { result, warnings } = await collectWarnings(async () =>
-    tutti.read.csv(await fileOf("1234567890123.5")).count(),
-  );
-  expect(result).toBe(100_002);
+  const large = tutti.read.csv(await fileOf("1234567890123.5"));
+  expect(await collectWarnings(() => large.count())).toEqual({ result: 100_002, warnings: [] });
+  const { warnings } = await collectWarnings(() => large.agg(() => ({ v: max(col("v")) })).collect());
   expect(warnings).toEqual([expect.stringContaining('column "v": 9007199254740993 is rounded')]);
+  const times = tutti.read.csv(await fileOf("1700000000000.0"));
+  expect((await collectWarnings(() => times.agg(() => ({ v: max(col("v")) })).collect())).warnings).toEqual([]);
   const small = await fileOf("1.5");
   await using strict = createContext({ failOnWarnings: ["TUTTI_UNCLEAR_VALUES"] });
   await expect(strict.read.csv(small).collect()).rejects.toThrow("9007199254740993 is rounded");

@@ -181,7 +181,7 @@ export class PlanRunner {
       for (const scan of scans) {
         const found = await find(scan, engine);
         const ignores =
-          scan.format === "json" &&
+          (scan.format === "json" || found.hasLargeDoubles === true) &&
           !ContextWarnings.failsOnData &&
           ignoresLateData(this.#plan, scan, found.columns.length);
         await checkWhole(found, { ...transferOptionsOf(this.#run), engine, ignoresLateData: ignores });

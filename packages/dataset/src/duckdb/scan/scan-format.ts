@@ -83,7 +83,7 @@ interface SourceFetchOptions extends FetchOptions {
 }
 
 export interface ColumnFetchOptions extends SourceFetchOptions {
-  /** True if an audit need only look for keys that differ from the inferred columns in case. */
+  /** True if an audit need not look for late digits, and only for keys that differ from the inferred columns in case. */
   readonly ignoresLateData?: boolean;
   /** True if the query reads its files to their ends before it has a result. */
   readonly readsAll?: boolean;
@@ -161,6 +161,8 @@ export interface FoundScan extends FoundFormat {
   readonly listed: readonly ScanFile[];
   /** Total size of the files. */
   readonly bytes: number;
+  /** True if the audit reads CSV files again to find rounded integers, unless it ignores late data. */
+  readonly hasLargeDoubles?: boolean;
 }
 
 export interface FoundColumn {

@@ -79,9 +79,13 @@ export async function findScan(scan: ScanNode, found: readonly FoundFile[], tool
       : format.strings;
     const truncated = found.filter(isTruncated).map(({ path }) => path);
     const isCopied = format.isCopied || scan.options["isSpooled"] === true;
+    const doubles = format.columns.filter((column) => mayRound(scan, column));
+    const large = doubles.filter(isLarge);
     const audit: FoundFormat["audit"] = async (options) => {
       await format.audit?.(options);
-      const rounding = format.columns.filter((column) => mayRound(scan, column));
+      // This pass costs about as much as a query.
+      const suspects = options.ignoresLateData === true ? [] : large;
+      const rounding = ContextWarnings.failsOn("TUTTI_UNCLEAR_VALUES") ? doubles : suspects;
       if (rounding.length > 0) await warnOfRoundedIntegers(format, rounding, options);
       if (!isTolerant(scan) || format.opened === undefined || scan.options["isSalvaged"] === true) return;
       await reportMalformed(scan, format, { ...options, conditions: conditionsOf(scan, format) });
@@ -95,6 +99,7 @@ export async function findScan(scan: ScanNode, found: readonly FoundFile[], tool
       ...format,
       ...(strings && { strings }),
       audit,
+      hasLargeDoubles: large.length > 0,
       isCopied,
       compressed: [...(format.compressed ?? []), ...truncated],
     };
@@ -103,10 +108,15 @@ export async function findScan(scan: ScanNode, found: readonly FoundFile[], tool
   }
 }
 
-/** True if a column of doubles is worth another pass, which looks for rounded integers. That pass costs about as much as a query. */
+/** True for a column that is a double by its first rows, so that it would round a later long integer. */
 function mayRound(scan: ScanNode, { name, type, firstValues }: FoundColumn): boolean {
-  if (type.kind !== "double" || firstValues === undefined || typedColumn(scan, name) !== undefined) return false;
-  return ContextWarnings.failsOn("TUTTI_UNCLEAR_VALUES") || firstValues().some((text) => /^\d{12}/.test(text));
+  return type.kind === "double" && firstValues !== undefined && typedColumn(scan, name) === undefined;
+}
+
+/** True if a first value has 12 digits, unless all are the Unix times of these decades in milliseconds. */
+function isLarge({ firstValues }: FoundColumn): boolean {
+  const texts = firstValues?.() ?? [];
+  return texts.some((text) => /^\d{12}/.test(text)) && !texts.every((text) => /^1[4-9]\d{11}(?!\d)/.test(text));
 }
 
 function checkTypedNames({ paths, types = [] }: ScanNode, { columns, layout }: FoundFormat): void {

@@ -22,8 +22,8 @@ export interface SpelledColumn {
 }
 
 /**
- * Converts all columns of a type as one list, or checks them as one string if they are proven. Returns the relation with those lists, and the SQL of each column in it. A value that does not
- * fit still fails only a query that uses it.
+ * Converts all columns of a type as one list, or checks them as one string if they are proven. Returns the relation with those lists, and
+ * the SQL of each column in it. An unproven value that does not fit fails only a query that uses it.
  */
 export function convertAsLists(
   scan: ScanNode,

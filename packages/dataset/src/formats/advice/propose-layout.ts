@@ -78,7 +78,8 @@ function sizeOf(top: Line | undefined, lines: readonly Line[]): TableLayout["siz
 
 /** Queries ignore case, so the second of such names would select the first column. */
 function recasedNames({ cells }: Line): TableLayout["remarks"] {
-  const firstOf = (name: string): string => cells.find((one) => one.toLowerCase() === name.toLowerCase()) ?? name;
+  const spellings = Map.groupBy(cells, (name) => name.toLowerCase());
+  const firstOf = (name: string): string => spellings.get(name.toLowerCase())?.[0] ?? name;
   const at = cells.findIndex((name) => firstOf(name) !== name);
   const name = cells[at];
   if (name === undefined) return [];

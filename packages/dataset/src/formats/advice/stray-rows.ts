@@ -109,13 +109,15 @@ function rulesForSums(lines: readonly Line[], shape: Shape, isWhole: boolean): r
     [...shape.kinds].some(([at, kind]) => kind === "date" && cellKindOf(cells[at]) === kind);
   const isPlaced = total !== undefined && (total === top || total === lines.at(-1) || isLabeled(total));
   const summing = new Set(subtotals.filter((line) => !isDated(line)));
+  // Among many rows with a name such as `TotalEnergies`, a few equal their neighbors by chance.
+  const labelsSums = 4 * subtotals.filter(isLabeled).length >= lines.filter(isLabeled).length;
   return [
     {
       kind: "total",
       certainty: isPlaced && !isDated(total) ? "sure" : "possible",
       fits: (line) => line === total,
     },
-    { kind: "total", certainty: subtotals.some(isLabeled) ? "likely" : "possible", fits: isLabeled },
+    { kind: "total", certainty: labelsSums ? "likely" : "possible", fits: isLabeled },
     { kind: "total", certainty: top && summing.has(top) ? "likely" : "possible", fits: (line) => summing.has(line) },
   ];
 }

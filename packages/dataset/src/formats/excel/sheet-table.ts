@@ -59,7 +59,7 @@ export const openSheet: RowFormat["open"] = async (file, scan) => {
   });
   const parts = lines.length > sampled.length ? [sampled.slice(0, edgeRows), sampled.slice(edgeRows)] : [sampled];
   const mayBeOdd =
-    !isCertain || parts.some((part) => mayHaveOddRows(head ? header : names, part, part === parts.at(-1)));
+    !isCertain || parts.some((part) => mayHaveOddRows(head ? header : names, part, { hasEnd: part === parts.at(-1) }));
   const found = mayBeOdd ? (await import("../advice/propose-sheet.ts")).proposeSheet(loaded, options) : undefined;
   const layout = found && { ...found, place: file.name };
   if (loaded.all !== rows) loaded.all.release();

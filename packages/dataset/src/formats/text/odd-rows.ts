@@ -50,6 +50,14 @@ export function layoutHint(layout: TableLayout | undefined, ...kinds: readonly F
   return [...layout.findings.map(({ what }) => what), layout.advice].join("; ");
 }
 
+/** Returns the layout that speaks for several files. undefined: none has anything to report. */
+export function mainLayout(layouts: readonly (TableLayout | undefined)[]): TableLayout | undefined {
+  return (
+    layouts.find((layout) => layoutHint(layout) !== undefined) ??
+    layouts.find((layout) => layout?.remarks.some(({ isLikely }) => isLikely))
+  );
+}
+
 /** Warns of the findings that no other warning reports. Declared columns accept totals and empty rows, and have the names of the header. */
 export function warnOfLayout(
   layout: TableLayout | undefined,
@@ -114,8 +122,19 @@ export function decimalOf(texts: Cells): string {
   return texts.some((text) => /\d,\d\d?\D*$/.test(text ?? "")) ? "," : ".";
 }
 
+interface OddRowSearch {
+  /** True if the last row is that of the file. */
+  readonly hasEnd: boolean;
+  /** False if only the start and the end of the table count. Default: true. */
+  readonly looksInside?: boolean;
+}
+
 /** False if the rows are certainly one plain table. `names`: its header. */
-export function mayHaveOddRows(names: Cells, rows: readonly TableRow[], hasEnd: boolean): boolean {
+export function mayHaveOddRows(
+  names: Cells,
+  rows: readonly TableRow[],
+  { hasEnd, looksInside = true }: OddRowSearch,
+): boolean {
   const usual = rows[rows.length >> 1]?.values ?? [];
   const last = hasEnd ? rows.at(-1)?.values : undefined;
   const hasWord = (values: Cells): boolean =>
@@ -136,7 +155,7 @@ export function mayHaveOddRows(names: Cells, rows: readonly TableRow[], hasEnd: 
   if (rows.slice(0, 3).some(({ values }) => hasWord(values))) return true;
   // The reader has added a suffix to a name that differs from another one only in case.
   const spellings = new Set(names.map((name) => name?.replace(/_1$/, "")));
-  if (new Set([...spellings].map((name) => name?.toLowerCase())).size < spellings.size) return true;
+  if (looksInside && new Set([...spellings].map((name) => name?.toLowerCase())).size < spellings.size) return true;
   // A repeated header, a total, a heading, or the continuation of another row.
   const isStray = (values: Cells): boolean =>
     isFilled(values[0])
@@ -145,12 +164,13 @@ export function mayHaveOddRows(names: Cells, rows: readonly TableRow[], hasEnd: 
   const breaksOff = (row: TableRow, at: number): boolean => {
     const before = rows[at - 1];
     return (
-      (row.plain === undefined && (row.values.length !== usual.length || isStray(row.values))) ||
+      (row.plain === undefined &&
+        (row.values.length !== usual.length || (looksInside ? isStray(row.values) : !row.values.some(isFilled)))) ||
       (before !== undefined && row.line > before.line + (before.lineEnds ?? 0) + 1)
     );
   };
   if (names.length > 1 && rows.some(breaksOff)) return true;
-  const first = rows[0]?.values ?? [];
+  const first = looksInside ? (rows[0]?.values ?? []) : [];
   if (first.some((text) => /balance$|saldo/i.test(text ?? ""))) return true;
   if (hasEnd && first.some((_, at) => mayBeSum(rows, at, "first"))) return true;
   return (

@@ -51,12 +51,14 @@ interface LookOptions {
   readonly scan: ScanNode;
   readonly copies: TextCopies;
   readonly signal: AbortSignal | undefined;
-  readonly isFirst: boolean;
+  /** The position of the file in its scan. */
+  readonly position: number;
 }
 
 /** Returns the form of a file. undefined: it is empty. */
 export async function lookAtCsv(file: ScanFile, options: LookOptions): Promise<CsvFile | undefined> {
-  const { scan, copies, signal, isFirst } = options;
+  const { scan, copies, signal, position } = options;
+  const isFirst = position === 0;
   for (let bytesMax = isFirst ? sampleBytes : otherSampleBytes; ; bytesMax *= 16) {
     const sample = await readSample(file, {
       bytesMax,
@@ -71,7 +73,7 @@ export async function lookAtCsv(file: ScanFile, options: LookOptions): Promise<C
     // The first row is longer than the sample.
     if (rowCount === 0 && !sample.reachesEnd) continue;
     if (form === undefined) return undefined;
-    const layout = await layoutOfCsv(file, { scan, sample, hints, form, isFirst });
+    const layout = await layoutOfCsv(file, { scan, sample, hints, form, position });
     const isRejected =
       !isForm(form) ||
       (!isTolerant(scan) &&

@@ -9,7 +9,7 @@ import type { CsvRecord } from "../../../formats/csv/csv-records.ts";
 import { typeOfTexts } from "../../../formats/csv/guess-type.ts";
 import { isValue } from "../../../formats/csv/plain-lines.ts";
 import { lineOfRow, type RowSyntax } from "../../../formats/text/line-of-row.ts";
-import { warnOfLayout } from "../../../formats/text/odd-rows.ts";
+import { mainLayout, warnOfLayout } from "../../../formats/text/odd-rows.ts";
 import { findStringWarnings, majorityOf, votingPositions } from "../../../formats/text/string-columns.ts";
 import { groupedByPoints, hasDecimalCommas } from "../../../formats/text/text-hints.ts";
 import { csvChecks } from "./csv-checks.ts";
@@ -48,7 +48,7 @@ export async function findCsv(
   for (let first = 0; first < files.length; first += filesAtOnce) {
     const some = files.slice(first, first + filesAtOnce);
     const forms = await Promise.all(
-      some.map((file, index) => lookAtCsv(file, { scan, copies, signal, isFirst: first + index === 0 })),
+      some.map((file, index) => lookAtCsv(file, { scan, copies, signal, position: first + index })),
     );
     looked.push(...forms.filter((file) => file !== undefined));
   }
@@ -71,7 +71,7 @@ export async function findCsv(
     place: plainName(path),
     hasEnd: reachesEnd,
   }));
-  const layout = layouts.find((one) => one !== undefined);
+  const layout = mainLayout(layouts);
   warnOfSeparators(looked[0] as CsvFile, scan);
   const strings = findStringWarnings(
     names

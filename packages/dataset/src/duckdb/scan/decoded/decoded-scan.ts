@@ -11,6 +11,7 @@ import { RowBuffer, type SizedRows } from "../../../frame/computed/row-buffer.ts
 import { commonCellType } from "../../../formats/excel/excel-cells.ts";
 import { loadFormat } from "../../../formats/load-format.ts";
 import type { FormatFile, OpenedRows } from "../../../formats/row-format.ts";
+import { mainLayout } from "../../../formats/text/odd-rows.ts";
 import { plainFormat } from "../../../plan/codecs/text-format.ts";
 import { nullType, someType, stringType, type Schema } from "../../../plan/data-type.ts";
 import { sqlType } from "../../../plan/functions/sql-type.ts";
@@ -89,7 +90,7 @@ export async function findDecoded(scan: ScanNode, found: readonly ScanFile[], to
     ),
     partitions,
     strings: files.flatMap(({ strings = [] }) => strings),
-    layout: files.find(({ layout }) => layout !== undefined)?.layout,
+    layout: mainLayout(files.map(({ layout }) => layout)),
     columns: withPartitions(
       fields.map(({ name, type }, index) => ({
         name,
