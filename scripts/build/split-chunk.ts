@@ -12,7 +12,7 @@ export interface ChunkPart {
 /** The names that other chunks take. */
 export interface ChunkExports {
   readonly all: ReadonlySet<string>;
-  /** Those that they export again, and so read when they are imported. */
+  /** The names that those chunks export again, and so read at their import. */
   readonly atImport: ReadonlySet<string>;
 }
 
@@ -78,7 +78,7 @@ function cyclesOf(statements: readonly Statement[], atImport: ReadonlySet<string
 
 interface ChunkNames {
   readonly declared: ReadonlySet<string>;
-  /** Those that another file uses. */
+  /** The names that another file uses. */
   readonly shared: ReadonlySet<string>;
 }
 
