@@ -12,20 +12,26 @@ interface Candidate {
   readonly label: string;
 }
 
-/** Number of tables that are looked for, and named. */
+/** Number of tables that are compared, and of those that are named. */
 const tablesMax = 8;
+const namedMax = 20;
 
-/** Returns the first table, unless another one is much larger, and a comment for each other table. */
-function choose<Table extends Candidate>(tables: readonly Table[]): readonly [Table, comments: readonly string[]] {
+/** Returns the first table, unless another one is much larger, and a comment for each other table. `more` are only named. */
+function choose<Table extends Candidate>(
+  tables: readonly Table[],
+  more: readonly Omit<Candidate, "cellCount">[] = [],
+): readonly [Table, comments: readonly string[]] {
   const largest = tables.reduce((one, other) => (other.cellCount > one.cellCount ? other : one));
   const chosen = tables.find(({ cellCount }) => 1.5 * cellCount > largest.cellCount) ?? largest;
-  const comments = tables
-    .filter((table) => table !== chosen)
-    .slice(0, tablesMax)
+  const others = [...tables, ...more].filter((table) => table !== chosen);
+  const comments = others
+    .sort((a, b) => Number(a.options["skipRows"] ?? 0) - Number(b.options["skipRows"] ?? 0))
+    .slice(0, namedMax)
     .map(({ label, options }) => {
       const how = optionsCode({ skipRows: 0, ...options });
       return `The file has another table, from ${quoted(label)} on. For its call, pass ${how} to printReader.`;
     });
+  if (others.length > namedMax) comments.push(`${others.length - namedMax} more tables follow.`);
   return [chosen, comments];
 }
 
@@ -47,7 +53,15 @@ export async function chooseTable(
     });
     above = layout?.next;
   } while (isOpen && above !== undefined && tables.length < tablesMax);
-  const [{ options, layout }, comments] = choose(tables);
+  const isKnown = (line: number): boolean =>
+    tables.some(
+      ({ options: { skipRows = 0, headerRows = 1 } }) =>
+        line >= Number(skipRows) && line < Number(skipRows) + Number(headerRows),
+    );
+  const more = (isOpen ? (tables[0]?.layout?.others ?? []) : [])
+    .filter(({ skipRows }) => !isKnown(skipRows))
+    .map(({ label, skipRows }) => ({ label, options: { skipRows, until: "emptyRow" } }));
+  const [{ options, layout }, comments] = choose(tables, more);
   return { options, comments, ...(layout && { layout }) };
 }
 

@@ -2,6 +2,7 @@
 import { quoted } from "../formats/advice/advised-options.ts";
 import { dateParserOf } from "../formats/advice/date-patterns.ts";
 import {
+  isPlaceholder,
   proposedType,
   proposeValues,
   type SampledColumn,
@@ -70,6 +71,36 @@ export function findCompactDates(
     if (dates.length > 0) return [pattern, dates];
   }
   return undefined;
+}
+
+/** The looks of values that no option reads, each with the way to convert them. undefined: only other values prevent the type. */
+const looks: readonly (readonly [RegExp, what: string, remedy: string | undefined])[] = [
+  [/^(?:true|false)$/i, "booleans", undefined],
+  [/^-?(?:0|[1-9]\d{0,14})$/, "integers", undefined],
+  [
+    /^[-+]?[A-Z]{0,2}\p{Sc} ?-?\d\P{Ll}*$|^[-+]?\d[\d.,\s]*(?:\p{Sc}|(?<=[.,]\d\d) [A-Z]{3}\b)/u,
+    "amounts",
+    "use regexpExtract, and cast the result",
+  ],
+  [/^(?:\p{L}{3},? ){2}\d\d? \d\d:\d\d|^\d\d?\/\p{L}{3}\/\d\d/u, "dates", "use toTimestamp with a pattern"],
+];
+
+/** Names a column of strings that mostly holds numbers, booleans or dates, although no proposal covers it. */
+export function untypedComments({ name, texts, isDeclared }: SampledColumn): readonly string[] {
+  const all = texts.slice(0, 1000).map((text) => text.trim());
+  const values = all.filter((text) => !isPlaceholder(text));
+  const [form, what, remedy] =
+    looks.find(([one]) => values.filter((text) => one.test(text)).length > 0.8 * values.length) ?? [];
+  if (form === undefined) return [];
+  const stray = all.find((text) => !form.test(text));
+  // Quotes in JSON are deliberate, and so are codes among ids.
+  if (remedy === undefined && (isDeclared === true || stray === undefined || /\d/.test(stray))) return [];
+  const example = quoted(values.find((text) => form.test(text)) ?? "");
+  const how =
+    remedy === undefined
+      ? `if ${quoted(stray ?? "")} means NULL, add it to nullValue and change the type`
+      : `to parse them, ${remedy}`;
+  return [`Column ${JSON.stringify(name)} is a string, although it has ${what} such as ${example}; ${how}.`];
 }
 
 const languages: readonly string[] = "en de fr es it pt nl pl cs sv da nb fi hu ro tr ru uk el id af".split(" ");

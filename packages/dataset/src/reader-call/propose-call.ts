@@ -138,7 +138,11 @@ async function tryCall(
   // A schema hides the warnings about columns that it lacks, and about a missing header.
   const hasText = format === "csv" || format === "json" || format === "excel";
   const hidden = hasText ? await check(options).catch(() => []) : [];
-  const notes = hidden.filter((message) => !warnings.includes(message) && /not read|looks like a value/.test(message));
+  // Only the reader sees mixed values inside the structs of JSON.
+  const isNote = (message: string): boolean =>
+    /not read|looks like a value/.test(message) ||
+    (format === "json" && /column "[^"]*\.[^"]*":.* so is the whole column/.test(message));
+  const notes = hidden.filter((message) => !warnings.includes(message) && isNote(message));
   comments.push(...notes.map((message) => `Note: ${message}.`));
   comments.push(...warnings.map((message) => `No option avoids this warning: ${message}.`));
   return schema;

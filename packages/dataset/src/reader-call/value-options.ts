@@ -19,7 +19,13 @@ import { textFormatOf } from "../plan/codecs/text-format.ts";
 import { stringType, type Schema } from "../plan/data-type.ts";
 import { sqlName } from "../plan/functions/sql-type.ts";
 import type { ScanNode } from "../plan/plan-node.ts";
-import { findCompactDates, foreignMonthComments, hasLikelyNumbers, withoutBounds } from "./likely-values.ts";
+import {
+  findCompactDates,
+  foreignMonthComments,
+  hasLikelyNumbers,
+  untypedComments,
+  withoutBounds,
+} from "./likely-values.ts";
 import type { ReadFile } from "./propose-call.ts";
 import type { Draft } from "./table-options.ts";
 
@@ -138,7 +144,7 @@ function commentsOf(columns: readonly SampledColumn[], proposal: ValueProposal):
     }
     const marker = markers.find((one) => column.texts.includes(one));
     const nulled = marker === undefined ? [] : [`Column ${name} also has NULL for ${quoted(marker)}.`];
-    if (!proposal.columns.has(column.name)) return nulled;
+    if (!proposal.columns.has(column.name)) return [...nulled, ...untypedComments(column)];
     // Leading zeros show that the column has codes.
     if (strays.some((text) => /^\s*0\d[\d ]*$/.test(text))) return nulled;
     const [stray] = strays;

@@ -118,6 +118,19 @@ test.each([
   expect(await printReader(file, { print: false })).toContain(`sheet: "${chosen}"`);
 });
 
+test.each([
+  [
+    "an index of the other sheets",
+    ["table,title,former", ...["A1", "A2", "A3", "B1", "B2"].map((id) => `${id},Pay,7.1`), "B3,Tax,none"],
+  ],
+  ["a summary without a header", ["Cases,95998", "Tests,1635655", "Deaths,2789", "New,33", "Open,12"]],
+])("%s loses against a sheet of data", async (name, lines) => {
+  const file = path.join(directory, `${name}.xlsx`);
+  const moreSheets = { A1: numbers, A2: numbers, A3: numbers };
+  await sheetOf(...(lines as [string, ...string[]])).write.excel(file, { sheet: "Annex", moreSheets });
+  expect(await printReader(file, { print: false })).toContain('sheet: "A1"');
+});
+
 test("years and counts that a sheet stores as strings become numbers", async () => {
   expect(await printed("strings.xlsx", await numbers.write.toBuffer("excel"))).toMatch(
     /Year: t.long[^]*people: t.long/,

@@ -197,3 +197,101 @@ test("the printed call does not declare a double for a column with a late long i
   const last = names.map((_, at) => (at === 0 ? "9007199254740993" : "2.5")).join();
   expect(await printed(await save([names.join(), ...rows, last]))).toMatch(/v0: t.string.*\n.*v1: t.double/);
 });
+
+const rates = ["Graz,12.53,1311", "Linz,24.17,2522", "Wels,63.19,647", "Enns,11.82,129", "Ried,40.07,830"];
+const rateHead = "town,rate,people";
+
+test.each([
+  ["an average after empty rows", [rateHead, ...rates, "", "", "World Average,31.5,900"], '"World Average"'],
+  ["means under any label", [rateHead, ...rates, "Austria,30.356,1087.8"], '"Austria"'],
+  ["several statistics", [rateHead, ...rates, "Median,24.17,830", "Minimum,11.82,129"], '["Median", "Minimum"]'],
+  ["a mean in the first row", [rateHead, "Mean,30.36,1088", ...rates], '"Mean"'],
+  ["shares below a total", [rateHead, ...rates, "Total,151.78,5439", "Share,4.5%,7.5%"], '["Share", "Total"]'],
+])("the printed call leaves out %s, and the plain read warns", async (_, lines, labels) => {
+  for (const file of [await save(lines), await saveSheet(lines)]) {
+    expect(await warningsOf(file)).toContain(`skipRowsWith: ${labels}`);
+    expect(await printed(file)).toContain(`\n  skipRowsWith: ${labels},`);
+  }
+});
+
+test.each([
+  ["a block after an empty row", ["", "Styria,17.2,88", "Tyrol,19.4,99"], 'skipRowsWith: ["Styria", "Tyrol"]'],
+  ["a row without a label", [",17.2,88"], "skipLastRows: 1"],
+  ["an average that the rows do not confirm", ["EU average,17.2,88"], 'skipRowsWith: "EU average"'],
+])("%s at the end stays in the printed call, and both reads name the option", async (_, end, remedy) => {
+  const lines = [rateHead, ...rates, ...end];
+  for (const file of [await save(lines), await saveSheet(lines)]) {
+    expect(await warningsOf(file)).toContain(remedy);
+    const code = await printed(file);
+    expect(code).toContain(remedy);
+    expect(code).not.toContain("\n  skip");
+  }
+});
+
+test("a last row that nearly repeats the header is left out", async () => {
+  const file = await save([`${rateHead},size`, ...rates.map((row) => `${row},7`), `${rateHead},0`]);
+  expect(await warningsOf(file)).toContain("looks like a repeated header");
+  expect(await printed(file)).toContain('\n  skipRowsWith: "town",');
+});
+
+test("an average that has the year of the other rows causes a warning", async () => {
+  const lines = [...rates, "EU average,17.2,88"].map((row) => `${row},2023`);
+  expect(await warningsOf(await save([`${rateHead},year`, ...lines]))).toContain('skipRowsWith: "EU average"');
+});
+
+test("data with the words of statistics causes no warning", async () => {
+  expect(await warningsOf(await save([rateHead, ...rates, "Max,17.25,88"]))).toBe("");
+  expect(await warningsOf(await save([rateHead, "Mean age,1.5,2", ...rates, "Mean pay,17.25,88"]))).toBe("");
+});
+
+test("a label that all rows share marks no totals", async () => {
+  const lines = ["Austria,4369,4609", ...towns, "Austria,4369,4609", ...towns].map((row) => `World Total,${row}`);
+  expect(await printed(await save([`partner,${head}`, ...lines]))).not.toContain("World Total");
+});
+
+test("one option names all doubtful rows", async () => {
+  const code = await printed(await save([rateHead, "East,,", ...rates, "EU average,17.2,88"]));
+  expect(code).toContain('To leave out all of these rows, pass skipRowsWith: ["East", "EU average"]');
+});
+
+test("the printed call names each table above the one that it reads", async () => {
+  const small = ["Interest", "day,gross,net", "2 sty 2024,1€ (4 PLN),1€ (4 PLN)", ""];
+  const wide = [`${head},a,b,c,d`, ...towns.map((row) => `${row},1,2,3,4`)];
+  const code = await printed(await save([...small, ...small, ...wide]));
+  expect(code).toMatch(/pass skipRows: 1, .*\n.*pass skipRows: 5, /);
+  expect(code).not.toContain("titles");
+});
+
+test("the heading of a section does not become the header", async () => {
+  const values = (row: string): string => `${row},15,26,37,48`;
+  const lines = [
+    `${head},a,b,c,d`,
+    ...towns.map(values),
+    "",
+    "Spending,Pounds a week,,,,,",
+    ...[...rates, ...rates].map(values),
+  ];
+  expect(await printed(await save(lines))).toContain("women: t.");
+});
+
+test.each([
+  ["booleans", ["true", "false", "true", "true", "false", "open"]],
+  ["integers", ["1", "22", "NA", "4", "5", "6"]],
+  ["amounts", ["US$0.13 (0.47 PLN)", "US$2 (8 PLN)"]],
+])("a column of %s that stays a string has a comment", async (kind, values) => {
+  const file = await save(["town,owner_id", ...values.map((value) => `Graz,${value}`)]);
+  expect(await printed(file)).toContain(`Column "owner_id" is a string, although it has ${kind}`);
+});
+
+test.each([
+  ["shift_jis", "91e3"],
+  ["euc-jp", "c2e5"],
+  ["gbk", "cbea"],
+  ["big5", "b7b3"],
+  ["euc-kr", "bcbc"],
+])("%s is offered for words of one character", async (encoding, hex) => {
+  const file = await save([]);
+  const char = Buffer.from(hex, "hex").toString("latin1");
+  await writeFile(file, `age,cases\n10${char},5\n20${char},7\n`, "latin1");
+  expect(await printed(file)).toContain(`encoding: "${encoding}"`);
+});

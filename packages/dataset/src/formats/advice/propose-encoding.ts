@@ -20,17 +20,43 @@ const latinAlphabets: Readonly<Record<string, readonly string[]>> = {
   macintosh: ["äöüßé", "àâçéèêëîïôùû", "áéíóúñ"],
 };
 
+const japanese = /[\u3041-\u30ff日月年金額取引名号番円行出入高内容計数都県市]/;
+const chinese = /[的一是在不有人中大为上个国日期时间金额交易号名称数量户市省年月类型]/;
+
 /** The most common letters of the other scripts. */
 const commonLetters: Readonly<Record<string, RegExp>> = {
   "windows-1251": /[оеаинтсрвлкмдпуяыі]/i,
   "windows-1253": /[αοιετσνηυρπκμλςάέίόή]/i,
   "windows-1255": /[יוהלארתבמשנעםד]/,
   "windows-1256": /[اليمونرتبةعدسف]/,
-  shift_jis: /[\u3041-\u30ff日月年金額取引名号番円行出入高内容計数都県市]/,
+  shift_jis: japanese,
+  "euc-jp": japanese,
   "euc-kr": /[이다의는에을를하가고지한로기서사시도일자금액래내용구명수분대번호]/,
-  gbk: /[的一是在不有人中大为上个国日期时间金额交易号名称数量户市省年月类型]/,
+  gbk: chinese,
+  gb18030: chinese,
   big5: /[的一是在不有人中大為上個國日期時間金額交易號名稱數量戶市縣年月類型]/,
 };
+
+/** The first and last lead byte of the everyday characters in each encoding of several bytes, and their lowest second byte. */
+const everydayBytes: Readonly<Record<string, readonly [first: number, last: number, second: number]>> = {
+  shift_jis: [0x82, 0x97, 0x40],
+  "euc-jp": [0xb0, 0xcf, 0xa1],
+  "euc-kr": [0xb0, 0xc8, 0xa1],
+  gbk: [0xb0, 0xd7, 0xa1],
+  gb18030: [0xb0, 0xd7, 0xa1],
+  big5: [0xa4, 0xc6, 0x40],
+};
+
+/** Returns the everyday characters of an encoding. undefined: its characters have one byte. */
+function everydayLetters(encoding: string): ReadonlySet<string> | undefined {
+  const range = everydayBytes[encoding];
+  if (range === undefined) return undefined;
+  const [first, last, second] = range;
+  const bytes: number[] = [];
+  for (let lead = first; lead <= last; lead += 1)
+    for (let next = second; next < 0xff; next += 1) bytes.push(lead, next, 0x20);
+  return new Set(new TextDecoder(encoding).decode(Uint8Array.from(bytes)));
+}
 
 /** Words with signs that any language has. */
 const signs = /^[£€¥§©®°±²³µ½¼¾×«»–—‘’‚“”„…•·™´¿¡\u00a0\u00ad]$/;
@@ -52,11 +78,17 @@ function plausibility(words: readonly string[], encoding: string): number {
   };
   const common = commonLetters[encoding];
   if (common !== undefined) {
+    const everyday = everydayLetters(encoding);
+    // One letter of an alphabet is no word, but one ideograph is.
     const isOfScript = (char: string, word: string): boolean =>
-      /\p{L}/u.test(char) && !/[a-z]\P{ASCII}|\P{ASCII}[a-z]|\p{Ll}\p{Lu}|^\P{L}*\p{L}\P{L}*$/u.test(word);
+      /\p{L}/u.test(char) &&
+      !/[a-z]\P{ASCII}|\P{ASCII}[a-z]|\p{Ll}\p{Lu}/u.test(word) &&
+      (everyday?.has(char) === true || !/^\P{L}*\p{L}\P{L}*$/u.test(word));
     const commonShare = shareOf((char, word) => isOfScript(char, word) && common.test(char));
-    const expected = encoding.startsWith("windows") ? 0.8 : 0.25;
-    return 0.5 * shareOf(isOfScript) + 0.49 * Math.min(1, commonShare / expected);
+    const ofScript = 0.5 * shareOf(isOfScript);
+    if (everyday === undefined) return ofScript + 0.49 * Math.min(1, commonShare / 0.8);
+    const everydayShare = shareOf((char, word) => isOfScript(char, word) && (everyday.has(char) || common.test(char)));
+    return ofScript + 0.24 * everydayShare + 0.25 * Math.min(1, commonShare / 0.25);
   }
   const isOfWord = (char: string, word: string, at: number): boolean =>
     (/[a-z]/i.test(word) || /^\p{Ll}$/u.test(word)) &&
@@ -107,10 +139,15 @@ export function proposeEncoding(bytes: Buffer): EncodingProposal {
     })
     .sort((a, b) => b.score - a.score);
   const best = readings[0] as (typeof readings)[number];
+  // Text in another encoding rarely splits into valid characters of several bytes.
+  const isValid = ({ encoding, words, score }: typeof best): boolean =>
+    encoding in everydayBytes &&
+    score > 0.6 &&
+    !words.some((word) => /\ufffd./.test(word) || (word.length < 60 && word.endsWith("\ufffd")));
+  const isSettled = best.encoding in everydayBytes && best.score >= 0.9;
   const choices = readings
     .filter(({ words }, index) => readings.findIndex((other) => other.words.join() === words.join()) === index)
-    .filter(({ score }) => score >= best.score - 0.15)
-    .slice(0, choicesMax);
+    .filter((one, index) => (index < choicesMax && one.score >= best.score - 0.15) || (!isSettled && isValid(one)));
   const differing = [...best.words.keys()].filter((at) => choices.some(({ words }) => words[at] !== best.words[at]));
   const telling = choices.slice(1).map(({ words }) => words.findIndex((word, at) => word !== best.words[at]));
   const shown = [...new Set([...telling, ...differing, ...best.words.keys()])].slice(0, 3);

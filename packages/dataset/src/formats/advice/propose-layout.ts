@@ -3,11 +3,11 @@ import type { ScanNode } from "../../plan/plan-node.ts";
 import { distinctNames } from "../csv/sniff-csv.ts";
 import { hasTotalWord, isFilled, skippedLabels, type TableLayout, type TableRow } from "../text/odd-rows.ts";
 import { totalLabel } from "../text/spellings.ts";
-import { optionsCode, quoted, type AdvisedOptions } from "./advised-options.ts";
+import { optionsCode, quoted, valueCode, type AdvisedOptions } from "./advised-options.ts";
 import { findStrays, strayRemedy, type Table } from "./stray-rows.ts";
 import { findEnd, type Extent } from "./table-end.ts";
 import { linesOf, withoutFillers, withZeros, type Line } from "./table-lines.ts";
-import { findStart, isRecord, widestRow, type TableStart } from "./table-start.ts";
+import { findHeaders, findStart, isRecord, widestRow, type TableStart } from "./table-start.ts";
 
 export interface SampledRows extends Extent {
   /** The rows after those that `skipRows` names, with the lines that this option counts. */
@@ -34,11 +34,17 @@ export function proposeLayout(sampled: SampledRows, given: ScanNode["options"]):
       ? undefined
       : (found ?? (firstLine === undefined && !isDecided ? widestRow(lines) : undefined));
   const body = start?.body ?? present + (given["header"] === false ? 0 : Number(given["headerRows"] ?? 1));
-  const ofStart = start === undefined ? [] : startFindings(lines, start, firstLine);
+  const headers = findHeaders(sampled.isWhole ? lines : []);
+  const above = headers.filter((at) => at + 1 < (start?.top ?? present));
+  const ofStart = start === undefined ? [] : startFindings(lines, start, { firstLine, other: lines[above[0] ?? -1] });
   const header = lines[body - 1];
   const below = header?.cells[0] === "" ? withoutFillers(lines.slice(body)) : lines.slice(body);
   const { findings: ofEnd, count, dataCount, other } = endFindings(below, { ...sampled, header }, given);
-  const table = { lines: below.slice(0, dataCount), header, isWhole: sampled.isWhole };
+  const heads = lines.slice(start?.top ?? present, body);
+  const cut = ofEnd.findLast(({ options }) => "skipLastRows" in options)?.options ?? given;
+  const skipLastRows = sampled.hasEnd || dataCount < below.length ? Number(cut["skipLastRows"] ?? 0) : undefined;
+  const table = { lines: below.slice(0, dataCount), header, heads, isWhole: sampled.isWhole, skipLastRows };
+  const others = [...above, ...headers.filter((at) => at >= body + dataCount)].map((at) => lines[at] as Line);
   const inside = strayFindings(table, given);
   const findings = [...ofStart, ...ofEnd, ...inside.findings];
   const top = lines[start?.top ?? present];
@@ -57,6 +63,7 @@ export function proposeLayout(sampled: SampledRows, given: ScanNode["options"]):
     remarks: [...inside.remarks, ...(hasOneHeader && header !== undefined ? recasedNames(header) : [])],
     size: sizeOf(top, table.lines),
     next: next && { ...sizeOf(next, below.slice(below.indexOf(next) + 1)), skipRows: next.row.line - 1 },
+    others: others.map(({ cells, row }) => ({ label: cells.find(isFilled) ?? "", skipRows: row.line - 1 })),
     advice: `pass ${optionsCode(options)}${choice}`,
     refusal: optionsCode({
       ...(ofStart.some(({ kind }) => kind === "start") && { skipRows: (firstLine ?? 1) - 1, headerRows: 1 }),
@@ -93,11 +100,26 @@ function strayFindings(
   given: ScanNode["options"],
 ): Pick<TableLayout, "remarks"> & { readonly findings: readonly Finding[]; readonly lines: readonly Line[] } {
   const skipped = skippedLabels(given);
-  const table = { ...rest, lines: all.filter((line) => !hasLabel(line, skipped)) };
+  const lines = all.filter((line) => !hasLabel(line, skipped));
+  // `skipLastRows` also counts the rows that have these labels.
+  const labeledCount = all.length - 1 - all.lastIndexOf(lines.at(-1) as Line);
+  const skipLastRows = rest.skipLastRows === undefined ? undefined : rest.skipLastRows + labeledCount;
+  const table = { ...rest, lines, skipLastRows };
   const strays = skipped.length === 0 && given["skipRowsWith"] !== undefined ? [] : findStrays(table);
   const sure = strays.filter(({ certainty }) => certainty === "sure");
   const skipRowsWith = [...skipped, ...sure.flatMap(({ labels = [] }) => labels)];
+  const open = strays.filter((one) => !sure.includes(one));
+  const remarks = open.map((one) => ({
+    what: `${one.what}; ${strayRemedy(one, table, skipRowsWith)}`,
+    isLikely: one.certainty === "likely",
+  }));
+  const lists = open.flatMap(({ labels }) => (labels === undefined ? [] : [labels]));
+  if (lists.length > 1) {
+    const code = valueCode([...skipRowsWith, ...lists.flat()]);
+    remarks.push({ what: `to leave out all of these rows, pass skipRowsWith: ${code}`, isLikely: false });
+  }
   return {
+    remarks,
     lines: sure.flatMap(({ lines }) => lines),
     findings: sure.map(({ kind, what, labels = [] }) => ({
       // Another warning reports such a label.
@@ -106,12 +128,6 @@ function strayFindings(
       options: { skipRowsWith },
       isSure: false,
     })),
-    remarks: strays
-      .filter((one) => !sure.includes(one))
-      .map((one) => ({
-        what: `${one.what}; ${strayRemedy(one, table, skipRowsWith)}`,
-        isLikely: one.certainty === "likely",
-      })),
   };
 }
 
@@ -131,7 +147,7 @@ function placeOf(header: Line | undefined): string {
 function startFindings(
   lines: readonly Line[],
   { top, body, isSure }: TableStart,
-  firstLine: number | undefined,
+  { firstLine, other }: { readonly firstLine: number | undefined; readonly other: Line | undefined },
 ): Finding[] {
   const first = lines[top] as Line;
   const { line } = first.row;
@@ -146,17 +162,14 @@ function startFindings(
     return firstLine === undefined
       ? []
       : [{ kind: "start", what: "line 1 looks like the header", options: { skipRows: 0 }, isSure }];
-  const header =
-    headerRows === 0
-      ? "has no header"
-      : headerRows === 1
-        ? "has titles above it"
-        : `has a header of ${headerRows} rows`;
   const record = lines.slice(0, top).findIndex(isRecord);
   const above = lines[record - 1];
-  const other =
-    above !== undefined && above.filled.length > 2 ? `; another table seems to precede it${placeOf(above)}` : "";
-  const what = `the table seems to start in line ${line} with ${textOf(first)}, and ${header}${other}`;
+  const table = other ?? (above !== undefined && above.filled.length > 2 ? above : undefined);
+  const titles = table === undefined ? ", and has titles above it" : "";
+  const header =
+    headerRows === 0 ? ", and has no header" : headerRows === 1 ? titles : `, and has a header of ${headerRows} rows`;
+  const preceding = table === undefined ? "" : `; another table seems to precede it${placeOf(table)}`;
+  const what = `the table seems to start in line ${line} with ${textOf(first)}${header}${preceding}`;
   return [{ kind: headerRows === 0 && line === firstLine ? "noHeader" : "start", what, options, isSure }];
 }
 

@@ -1,17 +1,17 @@
 // Finds the rows inside a table that are no data, and the remedy that leaves out exactly these rows.
-import { hasTotalWord } from "../text/odd-rows.ts";
+import { hasTotalWord, repeatsHeader } from "../text/odd-rows.ts";
 import { quoted, valueCode } from "./advised-options.ts";
 import { findSumRows } from "./sum-rows.ts";
+import { findSummaries, type Certainty } from "./summary-rows.ts";
 import { cellKindOf, namesBalance, shapeOf, type Line, type Shape } from "./table-lines.ts";
 
 /** Rows of one kind. */
 export interface Strays {
-  readonly kind: "header" | "balance" | "heading" | "continuation" | "total";
+  readonly kind: "header" | "balance" | "heading" | "continuation" | "total" | "summary";
   readonly lines: readonly Line[];
   /** A sentence about them. */
   readonly what: string;
-  /** `sure`: the printed call leaves them out. `likely`: a read warns. `possible`: only a comment of the printed call names them. */
-  readonly certainty: "sure" | "likely" | "possible";
+  readonly certainty: Certainty;
   /** Values that these rows have, and no others. undefined: there are none, or too many. */
   readonly labels: readonly string[] | undefined;
 }
@@ -24,8 +24,12 @@ export interface Table {
   readonly lines: readonly Line[];
   /** The last row of the header. undefined: there is none. */
   readonly header: Line | undefined;
+  /** All rows of the header. */
+  readonly heads: readonly Line[];
   /** True if no rows are missing between the lines. */
   readonly isWhole: boolean;
+  /** The value of `skipLastRows` with which the table ends at its last line. undefined: its end was not read. */
+  readonly skipLastRows: number | undefined;
 }
 
 const labelsMax = 20;
@@ -37,13 +41,17 @@ const descriptions = {
   heading: ["a heading or a note", "headings or notes"],
   continuation: ["a note or the continuation of another row", "notes or continuations of other rows"],
   total: ["a row of totals, which a sum would count again", "totals, which a sum would count again"],
+  summary: ["a summary of the other rows, and no data", "summaries of the other rows, and no data"],
 } as const;
 
-export function findStrays({ lines, header, isWhole }: Table): readonly Strays[] {
+export function findStrays(table: Table): readonly Strays[] {
+  const { lines, heads, isWhole } = table;
   const shape = shapeOf(lines);
   if (shape.kinds.size === 0) return [];
   const found: Strays[] = [];
   let rest: readonly Line[] = lines.filter(({ filled }) => filled.length > 0);
+  // A value that all rows have tells nothing about one of them.
+  const shared = new Set(rest[0]?.cells.filter((cell, at) => rest.every(({ cells }) => cells[at] === cell)));
   /** Each row belongs to the first rule that takes it. */
   const take = ({ kind, certainty, fits }: Rule): void => {
     const own = rest.filter(fits);
@@ -53,19 +61,45 @@ export function findStrays({ lines, header, isWhole }: Table): readonly Strays[]
     if (first === undefined || own.length === rest.length || (isMissing && 2 * own.length > lines.length)) return;
     rest = rest.filter((line) => !fits(line));
     const labels = labelsOf(own, rest);
-    const label = quoted(labels?.[0] ?? wordsOf(first)[0] ?? first.cells.join());
+    const words = wordsOf(first);
+    const label = quoted(labels?.[0] ?? words.find((word) => !shared.has(word)) ?? words[0] ?? first.cells.join());
     const [one, several] = descriptions[kind];
     const verb = certainty === "possible" ? "may be" : own.length === 1 ? "looks like" : "look like";
     const what =
       own.length === 1 ? `the row ${label} ${verb} ${one}` : `${own.length} rows such as ${label} ${verb} ${several}`;
     found.push({ kind, lines: own, what, labels, certainty: certainty === "sure" && !labels ? "likely" : certainty });
   };
-  for (const rule of rulesForWords(rest, header, shape)) take(rule);
-  for (const rule of rulesForSums(rest, shape, isWhole)) take(rule);
+  for (const rule of rulesForWords(rest, heads, shape)) take(rule);
+  const sums = rulesForSums(rest, shape, { isWhole, shared });
+  const [ofStatistics, ofTotals] = rulesForSummaries(rest, shape, table);
+  // A total of all other rows shows that these are data. Any other total shows only without the summaries.
+  if (sums[0]?.certainty === "sure") take(sums[0]);
+  const count = rest.length;
+  for (const rule of ofStatistics) take(rule);
+  for (const rule of rest.length === count ? sums : rulesForSums(rest, shape, { isWhole, shared })) take(rule);
+  for (const rule of ofTotals) take(rule);
   return found;
 }
 
-function rulesForWords(lines: readonly Line[], header: Line | undefined, shape: Shape): readonly Rule[] {
+/** Returns the rules for the ends of a table: those for statistics, and those for rows that may be totals. */
+function rulesForSummaries(
+  lines: readonly Line[],
+  shape: Shape,
+  { isWhole, skipLastRows }: Table,
+): readonly [readonly Rule[], readonly Rule[]] {
+  const last = skipLastRows === undefined ? undefined : findSummaries(lines, shape, { end: "last", isWhole });
+  const above = lines.slice(0, lines.length - (last?.size ?? 0));
+  const summaries = new Map([...findSummaries(above, shape, { end: "first", isWhole }), ...(last ?? [])]);
+  const rulesOf = (isTotal: boolean): readonly Rule[] =>
+    (["sure", "likely", "possible"] as const).map((certainty) => ({
+      kind: "summary",
+      certainty,
+      fits: (line) => summaries.get(line)?.certainty === certainty && summaries.get(line)?.isTotal === isTotal,
+    }));
+  return [rulesOf(false), rulesOf(true)];
+}
+
+function rulesForWords(lines: readonly Line[], heads: readonly Line[], shape: Shape): readonly Rule[] {
   const kinds = [...shape.kinds];
   const [first = 0] = shape.used;
   // A sign for a missing number shows that a row has data.
@@ -77,7 +111,11 @@ function rulesForWords(lines: readonly Line[], header: Line | undefined, shape: 
     {
       kind: "header",
       certainty: "sure",
-      fits: ({ cells }) => cells[0] === header?.cells[0] && cells.join() === header?.cells.join(),
+      fits: ({ cells }) =>
+        heads.some(
+          (head) =>
+            (cells[0] === head.cells[0] && cells.join() === head.cells.join()) || repeatsHeader(cells, head.cells),
+        ),
     },
     {
       kind: "balance",
@@ -98,12 +136,16 @@ function rulesForWords(lines: readonly Line[], header: Line | undefined, shape: 
   ];
 }
 
-function rulesForSums(lines: readonly Line[], shape: Shape, isWhole: boolean): readonly Rule[] {
+function rulesForSums(
+  lines: readonly Line[],
+  shape: Shape,
+  { isWhole, shared }: { readonly isWhole: boolean; readonly shared: ReadonlySet<string> },
+): readonly Rule[] {
   const { total, subtotals } = findSumRows(lines, shape, isWhole);
   const [top] = lines;
   const labelColumns = shape.used.filter((at) => shape.kinds.get(at) !== "number").slice(0, 4);
   const isLabeled = ({ cells }: Line): boolean =>
-    labelColumns.some((at) => (cells[at]?.length ?? 0) < 50 && hasTotalWord(cells[at]));
+    labelColumns.some((at) => (cells[at]?.length ?? 0) < 50 && hasTotalWord(cells[at]) && !shared.has(cells[at] ?? ""));
   // A payment may equal others together, but it has a date.
   const isDated = ({ cells }: Line): boolean =>
     [...shape.kinds].some(([at, kind]) => kind === "date" && cellKindOf(cells[at]) === kind);
@@ -147,10 +189,12 @@ function labelsOf(own: readonly Line[], others: readonly Line[]): readonly strin
 /** Returns the way to leave rows out. `skipped`: the labels that the call has without them. */
 export function strayRemedy(
   { lines: own, labels }: Strays,
-  { lines, header }: Table,
+  { lines, header, skipLastRows }: Table,
   skipped: readonly string[],
 ): string {
   const taken = new Set(own);
+  if (labels === undefined && skipLastRows !== undefined && lines.slice(-own.length).every((line) => taken.has(line)))
+    return `if so, pass skipLastRows: ${skipLastRows + own.length}`;
   const key = header?.filled.find((at) => lines.every((line) => taken.has(line) === !line.cells[at]));
   const name = header?.cells[key ?? -1];
   // A condition also holds for the next export.

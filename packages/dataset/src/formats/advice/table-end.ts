@@ -156,10 +156,13 @@ function startsTable(lines: readonly Line[], from: number, shape: Shape): boolea
   const hasValues = ({ cells }: Line): boolean => cells.some((cell) => /^(?:number|date)$/.test(cellKindOf(cell)));
   // Further rows of the header have names too.
   const row = below.find((line) => hasValues(line) || fitOf(line, shape).words < 2);
+  if (row === undefined || !hasValues(row)) return false;
+  // A few words above rows that fit the same columns are the heading of a section.
+  const named = new Set([header, ...below.slice(0, below.indexOf(row))].flatMap(({ filled }) => filled));
+  const { values } = fitOf(row, shape);
+  if (values > 2 * named.size && 4 * values >= 3 * shape.kinds.size) return false;
   return (
     !header.cells.some((cell) => cellKindOf(cell) === "number") &&
-    row !== undefined &&
-    hasValues(row) &&
     lines.slice(0, from).some((line) => isSolid(line, shape))
   );
 }

@@ -83,6 +83,20 @@ export function isRecord({ filled, cells }: Line): boolean {
   return filled.length > 2 && cells.some((cell) => cellKindOf(cell) === "number");
 }
 
+/** Returns the positions of the rows that start a table whatever its columns are: names after a gap or a title, above rows with digits. */
+export function findHeaders(lines: readonly Line[]): readonly number[] {
+  const isValue = (cell: string): boolean => /^[^\p{Ll}\d]{0,4}\d/u.test(cell);
+  return [...lines.keys()].filter((at) => {
+    const { cells, filled, isApart } = lines[at] as Line;
+    if (filled.length < 2 || !(isApart || (lines[at - 1]?.filled.length ?? 1) === 1)) return false;
+    // Pairs such as `Account: Giro` have two columns, too.
+    const rowsMin = filled.length > 2 ? 1 : 3;
+    const fits = (row: Line): boolean =>
+      !row.isApart && row.filled.length > 1 && row.filled.length <= filled.length + 1 && row.cells.some(isValue);
+    return !cells.some(isValue) && lines.slice(at + 1, at + 1 + rowsMin).filter(fits).length === rowsMin;
+  });
+}
+
 /** Some exports begin with a small table about the large one. Returns the position of the large one, or 0. */
 function startOfLargerTable(lines: readonly Line[]): number {
   const found = lines.slice(0, headRows).findIndex((line, at) => {

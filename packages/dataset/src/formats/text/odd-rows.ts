@@ -29,6 +29,8 @@ export interface TableLayout {
   readonly size: { readonly label: string; readonly cellCount: number };
   /** The same for the rest of the file if another table starts there, and the lines above it. */
   readonly next?: (TableLayout["size"] & { readonly skipRows: number }) | undefined;
+  /** The headers of tables above and below this one, with the lines above each. */
+  readonly others: readonly { readonly label: string; readonly skipRows: number }[];
   /** The options that read the table, and the same as a sentence. */
   readonly options: AdvisedOptions;
   readonly advice: string;
@@ -111,6 +113,28 @@ export function hasTotalWord(text: string | undefined): boolean {
   return /total|\bsum(?:me|a)?(?![\wÀ-ž])|gesamt|totaal|celkem|razem|итого|всего|[合总総][计計]/i.test(text ?? "");
 }
 
+const clearStatistic =
+  /\b(?:averages?|avg|mean|median[ae]?|m[ai][xn]imum|st(?:andar)?d\.? ?dev\w*|mittelwert|moyenne|promedio|gemiddelde?)\b|durchschnitt|média\b|średnia|průměr|средн[ея]|平均|평균/i;
+const vagueStatistic =
+  /\b(?:min|max|count|number of|share|change|growth|difference|rank|ratio|range|variance|sd|per ?cent\w*|quartile|anteil|anzahl|media)\b|%/i;
+
+/** Tells whether a label names a statistic. `vague`: data has such words too, as in the name Max. undefined: it names none. */
+export function statisticIn(text: string = ""): "clear" | "vague" | undefined {
+  return clearStatistic.test(text) ? "clear" : vagueStatistic.test(text) ? "vague" : undefined;
+}
+
+/** True if a row has most names of the header in their places. Formulas may have replaced the others. */
+export function repeatsHeader(values: Cells, names: Cells): boolean {
+  const count = names.filter((name, at) => name === values[at] && isFilled(name) && !/^[\d\W]+$/.test(name)).length;
+  return count > 2 && 3 * count >= 2 * names.filter(isFilled).length;
+}
+
+/** Returns the value of the last digit of a number, as far as a double keeps it. */
+export function unitOf(text: string = "", decimal: string = "."): number {
+  const digits = (decimal === "," ? /,(\d+)/ : /\.(\d+)/).exec(text)?.[1] ?? "";
+  return Math.max(10 ** -digits.length, 1e-12 * Math.abs(amountOf(text, decimal)));
+}
+
 /** Returns the number in a string with any symbols. 0: it has none. */
 export function amountOf(text: string | undefined, decimal: string): number {
   if (decimal === "." && Number.isFinite(Number(text))) return Number(text);
@@ -173,10 +197,29 @@ export function mayHaveOddRows(
   const first = looksInside ? (rows[0]?.values ?? []) : [];
   if (first.some((text) => /balance$|saldo/i.test(text ?? ""))) return true;
   if (hasEnd && first.some((_, at) => mayBeSum(rows, at, "first"))) return true;
+  const namesStatistic = (values: Cells): boolean =>
+    values.slice(0, 3).some((text, at) => statisticIn(text) !== undefined && statisticIn(usual[at]) === undefined);
+  if (namesStatistic(first)) return true;
+  if (last === undefined) return false;
+  if (namesStatistic(last) || repeatsHeader(last, names) || (!isFilled(last[0]) && isFilled(usual[0]))) return true;
   return (
-    last !== undefined &&
-    (isSparse(last) || hasWord(last) || last.some(hasTotalWord) || last.some((_, at) => mayBeSum(rows, at, "last")))
+    isSparse(last) ||
+    hasWord(last) ||
+    last.some((text, at) => hasTotalWord(text) || mayBeSum(rows, at, "last") || mayBeMean(rows, at))
   );
+}
+
+/** True if the last value of a column is the mean of the others. A long column is only added up if that value has more decimals than its neighbors. */
+function mayBeMean(rows: readonly TableRow[], at: number): boolean {
+  const own = rows.at(-1)?.values[at] ?? "";
+  if (rows.length < 4 || !/^-?\d[\d.,]{3,}%?$/.test(own)) return false;
+  const decimal = decimalOf([own]);
+  const unit = unitOf(own, decimal);
+  const isUsual = ({ values }: TableRow): boolean => unitOf(values[at], decimal) <= unit;
+  if (own === rows.at(-2)?.values[at] || (rows.length > 20 && rows.slice(-20, -1).some(isUsual))) return false;
+  const others = rows.slice(0, -1).filter(({ values }) => isFilled(values[at]));
+  const mean = others.reduce((sum, { values }) => sum + amountOf(values[at], decimal), 0) / others.length;
+  return Math.abs(mean - amountOf(own, decimal)) <= 0.51 * unit;
 }
 
 /** True if the first or last value of a column may be the sum of the others. A few rows disprove that, unless they have negative numbers. */

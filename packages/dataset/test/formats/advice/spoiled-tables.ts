@@ -96,6 +96,10 @@ export function spoiledTable(prng: Prng): SpoiledTable {
   const first = pick([], [], [balance], totals.length === 0 ? [["Country", "", ...sums]] : []);
   // A printed report repeats its header on each page.
   const between = [...gap, ...pick([], [], header.length === 1 ? header : [])];
+  const mean = Math.round(sum("cents") / clean.length);
+  const average = [pick("Average", "Simple mean", "Durchschnitt"), "", spellAmount(mean), ""];
+  const maximum = ["Maximum", "", spellAmount(Math.max(...clean.map(({ cents }) => cents))), ""];
+  const statistics = first.length > 0 ? [] : pick([], [average], [average, maximum]);
   const cells = [
     ...titles,
     ...header,
@@ -104,6 +108,7 @@ export function spoiledTable(prng: Prng): SpoiledTable {
     ...between,
     ...body.slice(4),
     ...totals,
+    ...statistics,
     ...notes,
   ];
   const lines = cells.map((row) =>
