@@ -55,3 +55,10 @@ test("links between documents lead to a file, and to a heading in it", () => {
   );
   expect(broken).toEqual([]);
 });
+
+test("pages of the site link to no document that the site lacks", () => {
+  const outside = globSync("docs/{guide,contributing,design}/*.md", { cwd: root }).flatMap((document) =>
+    (withoutCode(document).match(/\]\(\.\.\/\.\.\/(?!examples\/)[\w./-]+\.md/g) ?? []).map((link) => document + link),
+  );
+  expect(outside).toEqual([]);
+});
