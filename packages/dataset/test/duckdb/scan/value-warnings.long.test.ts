@@ -84,3 +84,19 @@ test("the error for the empty rows of a spreadsheet has an option that skips the
   expect(await reader.csv(bytes, { skipEmptyRows: true }).count()).toBe(1);
   expect(await reader.csv(bytes, { mode: "dropMalformed" }).collect()).toEqual([{ a: 1, b: "x" }]);
 });
+
+test.each([
+  ["name;amount\na;1.234\nb;0\nc;-2.500\n", {}, 1],
+  ["name;amount\na;1.234\nb;2.500\n", { decimal: "." }, 0],
+  ["name;amount\na;1.234\nb;2.500\n", { types: { amount: t.double } }, 0],
+  ["name,amount\na,1.234\nb,2.500\n", {}, 0],
+  ["name;amount;share\na;1.234;0.25\nb;2.500;0.75\n", {}, 0],
+  [`name;amount\n${"a;1.234\n".repeat(20)}b;2.5\n`, {}, 0],
+] as const)(
+  "points that may separate thousands warn only between semicolons: %j with %j",
+  async (text, options, count) => {
+    const { result, warnings } = await collectWarnings(() => tutti.read.csv(Buffer.from(text), options).first());
+    expect(result).toMatchObject({ amount: 1.234 });
+    expect(warnings.filter((one) => String(one).includes('decimal: "," and thousands: "."'))).toHaveLength(count);
+  },
+);

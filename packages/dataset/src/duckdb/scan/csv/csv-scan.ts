@@ -4,14 +4,14 @@ import { plainName } from "../../../files/location.ts";
 import { textFormatOf } from "../../../plan/codecs/text-format.ts";
 import { isNumeric, stringType, type DataType } from "../../../plan/data-type.ts";
 import { sqlText } from "../../../plan/functions/sql-type.ts";
-import { nullValuesOf, typedColumn, type ScanNode } from "../../../plan/plan-node.ts";
+import { nullValuesOf, type ScanNode } from "../../../plan/plan-node.ts";
 import type { CsvRecord } from "../../../formats/csv/csv-records.ts";
 import { typeOfTexts } from "../../../formats/csv/guess-type.ts";
 import { isValue } from "../../../formats/csv/plain-lines.ts";
 import { lineOfRow, type RowSyntax } from "../../../formats/text/line-of-row.ts";
 import { mainLayout, warnOfLayout } from "../../../formats/text/odd-rows.ts";
 import { findStringWarnings, majorityOf, votingPositions } from "../../../formats/text/string-columns.ts";
-import { groupedByPoints, hasDecimalCommas } from "../../../formats/text/text-hints.ts";
+import { ambiguousColumns, warnOfPoints } from "./ambiguous-points.ts";
 import { csvChecks } from "./csv-checks.ts";
 import { lookAtCsv, type CsvFile } from "./csv-file.ts";
 import { csvRelation } from "./csv-relation.ts";
@@ -59,6 +59,13 @@ export async function findCsv(
   const types = typesOf(scan, looked, names).map((type, index) =>
     ambiguous.has(names[index] ?? "") ? stringType : type,
   );
+  const doubles = names
+    .filter((_, index) => types[index]?.kind === "double")
+    .map((name) => ({
+      name,
+      sample: (isQuick: boolean) => sampleOf(scan, looked, name, isQuick ? ({ parsed }) => parsed : undefined),
+    }));
+  if (ambiguous.size === 0) warnOfPoints(scan, looked[0] as CsvFile, doubles);
   if (scan.schema === undefined) warnOfNewColumns(looked, names);
   const format = textFormatOf(scan.options);
   const place = placeOf(scan, looked);
@@ -186,40 +193,6 @@ function warnOfNewColumns(files: readonly CsvFile[], names: readonly string[]): 
   }
 }
 
-/** Returns the columns in which a point may separate thousands, because other columns have decimal commas, each with its warning. */
-function ambiguousColumns(scan: ScanNode, files: readonly CsvFile[]): ReadonlyMap<string, string> {
-  const { schema, options } = scan;
-  const ambiguous = new Map<string, string>();
-  const nullValues = nullValuesOf(scan);
-  const isDecided = ["decimal", "thousands"].some((name) => options[name] !== undefined);
-  if (schema !== undefined || options["inferSchema"] === false || isDecided) return ambiguous;
-  for (const { path, form, mayHaveCommas } of files) {
-    if (!mayHaveCommas) continue;
-    const columns = form.names.map((_, index) =>
-      form.rows.map(({ values }) => values[index]?.trim() ?? "").filter((text) => isValue(text, nullValues)),
-    );
-    if (!columns.some(hasDecimalCommas)) continue;
-    for (const [index, name] of form.names.entries()) {
-      const example = groupedByPoints(columns[index] ?? []);
-      if (name === undefined || example === undefined || ambiguous.has(name)) continue;
-      // Files with decimal commas rarely separate by commas. There, `"38,40"` is more likely a list.
-      const isString = form.separator !== ",";
-      const what = (reading: string): string =>
-        `"${example}" is read ${reading} decimal commas; pass decimal: "," and thousands: ".", or decimal: "."`;
-      const declared = typedColumn(scan, name)?.type;
-      if (declared === undefined && isString) ambiguous.set(name, what("as a string, because other columns have"));
-      else if (declared?.kind !== "string") {
-        const place = `${plainName(path)}, column ${JSON.stringify(name)}`;
-        warnOnce(
-          "TUTTI_GUESSED_DATA",
-          hideSecrets(`${place}: ${what("with a decimal point, although other columns may have")}`),
-        );
-      }
-    }
-  }
-  return ambiguous;
-}
-
 function rowSyntaxOf({ form, quote }: CsvFile, { options: { header = true, comment = "" } }: ScanNode): RowSyntax {
   return {
     separator: form.separator,
@@ -233,10 +206,11 @@ function rowSyntaxOf({ form, quote }: CsvFile, { options: { header = true, comme
 /** Returns the scan of empty files. Throws if no schema is declared. */
 export function noRows(scan: ScanNode, files: readonly ScanFile[]): FoundFormat {
   if (scan.schema !== undefined) return { files: [], columns: [], relationOf: () => "", isCopied: false };
+  const isSheet = scan.format === "excel" && files.some(({ bytes }) => bytes > 0);
   throw readError("unreadable", {
     place: files.map(({ path }) => plainName(path)).join(", "),
-    what: "the file is empty, so its columns cannot be inferred",
-    advice: "declare them with read.schema",
+    what: `the ${isSheet ? "sheet" : "file"} is empty, so its columns cannot be inferred`,
+    advice: `declare them with read.schema${isSheet ? ", or choose another sheet with the option sheet" : ""}`,
   });
 }
 
