@@ -18,6 +18,7 @@ const victims = ["worker", "master", "server"] as const;
 /** Two signals, and two directions that a proxy can drop: frames to the victim, or frames from it. */
 const means = ["SIGKILL", "SIGSTOP", "deaf", "mute"] as const;
 
+const sessionTimeoutMs = 1_000;
 /** Longer than the timeouts of links, workers and sessions. */
 const cutMs = 2_500;
 /** The phases of a job. The fault occurs when the driver has received this number of events of a stage. */
@@ -36,7 +37,7 @@ interface Blow {
 }
 
 /** Time after which a silent link counts as broken. */
-const silenceMs = 500;
+const silenceMs = sessionTimeoutMs / 2;
 const mapTasks = 8;
 const reduceTasks = 4;
 const words = Array.from({ length: 4000 }, (_, index) => `w${index % 97} w${index % 11} w${index % 3}`);
@@ -113,6 +114,7 @@ interface Round {
 async function play(blow: Blow, expected: readonly string[], coord: string | undefined): Promise<Round> {
   const cluster = await startMembers({
     workerCount: 3,
+    sessionTimeoutMs,
     cwd: path.resolve(import.meta.dirname, "../../.."),
     hasProxies: !blow.means.startsWith("SIG"),
     ...(coord === undefined ? { serverCount: 3 } : { coord }),
