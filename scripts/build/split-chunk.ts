@@ -49,7 +49,10 @@ export function splitChunk(files: readonly ChunkFile[], exports: ChunkExports): 
   });
 }
 
-function namesIn(statements: readonly Statement[], counts = (_: Mention): boolean => true): ReadonlySet<string> {
+function namesIn(
+  statements: readonly Statement[],
+  counts: (mention: Mention) => boolean = () => true,
+): ReadonlySet<string> {
   return new Set(statements.flatMap(({ mentions }) => mentions.filter(counts).map(({ node }) => nameOf(node))));
 }
 
