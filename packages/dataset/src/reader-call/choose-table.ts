@@ -65,8 +65,15 @@ export async function chooseTable(
   return { options, comments, ...(layout && { layout }) };
 }
 
-/** Chooses among runs of rows of one width, for a file that no options read as one table. undefined: most rows have the first width. */
-export function chooseSection(sample: CsvText, hints: CsvHints): readonly [Candidate, readonly string[]] | undefined {
+/**
+ * Chooses among runs of rows of one width, for a file that no options read as one table. `skipped`: the strings of `skipRowsWith`.
+ * undefined: most rows have the first width.
+ */
+export function chooseSection(
+  sample: CsvText,
+  hints: CsvHints,
+  skipped: readonly string[],
+): readonly [Candidate, readonly string[]] | undefined {
   if (!sample.reachesEnd) return undefined;
   const { below, separator: named } = startOf(sample, hints);
   const separator = named ?? separators.find((one) => /^.*/.exec(below.text)?.[0].includes(one)) ?? ",";
@@ -89,7 +96,10 @@ export function chooseSection(sample: CsvText, hints: CsvHints): readonly [Candi
       separator,
     };
     // Sections about the account have no amounts.
-    const cellCount = (end - start) * countOfValues(rows[end - 1]);
+    const kept = rows
+      .slice(start, end)
+      .filter(({ values }) => !values.some((text) => skipped.includes(text?.trim() ?? "")));
+    const cellCount = kept.length * countOfValues(kept.at(-1));
     return { options, cellCount, label: first.values.find(isFilled) ?? "" };
   });
   return choose(sections);

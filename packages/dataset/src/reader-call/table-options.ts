@@ -12,7 +12,7 @@ import type { CsvForm } from "../formats/csv/sniff-csv.ts";
 import { loadSheet, type SheetRows } from "../formats/excel/sheet-rows.ts";
 import { readJsonStart } from "../formats/json/json-values.ts";
 import { findRowsAt, parseRowsPath } from "../formats/json/rows-path.ts";
-import type { TableLayout } from "../formats/text/odd-rows.ts";
+import { skippedLabels, type TableLayout } from "../formats/text/odd-rows.ts";
 import { detectEncoding } from "../formats/text/text-encoding.ts";
 import { readSample, tailOf, type TextSample } from "../formats/text/text-sample.ts";
 import type { ScanNode } from "../plan/plan-node.ts";
@@ -91,8 +91,16 @@ async function addLayout(
     given["skipRows"] === undefined,
   );
   Object.assign(draft.options, options);
-  if (Number(options["headerRows"]) > 1)
-    draft.comments.push("Check the joined names: a name in an upper row also applies to the empty cells to its right.");
+  if (Number(options["headerRows"]) > 1) {
+    const alone = { skipRows: layout?.lastHeaderRow ?? 0, headerRows: 1 };
+    // The table must keep its rows.
+    const tried = alone.skipRows === 0 ? undefined : await propose({ ...given, ...alone });
+    const isSame = alone.skipRows > 0 && (tried === undefined || tried.size.cellCount === layout?.size.cellCount);
+    const choice = isSame ? ` For the names of the last row alone, pass ${optionsCode(alone)} to printReader.` : "";
+    draft.comments.push(
+      `Check the joined names: a name in an upper row also applies to the empty cells to its right.${choice}`,
+    );
+  }
   const sentence = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
   for (const { kind, what } of layout?.findings ?? []) {
     const result = ["notes", "totals", "labeledTotals", "strays"].includes(kind) ? leftOut : "";
@@ -122,7 +130,8 @@ export async function addCsvOptions(file: FoundFile, draft: Draft): Promise<void
   if (ragged !== undefined) return addRaggedRows(draft, ragged);
   const isRead = draft.options["mode"] !== undefined || form?.rows.every((row) => isIntact(row, form)) === true;
   const isOpen = (before["skipRows"] ?? before["skipLastRows"]) === undefined;
-  const [section, others = []] = (isRead || !isOpen ? undefined : chooseSection(sample, hints)) ?? [];
+  const [section, others = []] =
+    (isRead || !isOpen ? undefined : chooseSection(sample, hints, skippedLabels(before))) ?? [];
   Object.assign(draft.options, section?.options);
   draft.comments.push(...others);
   if (form === undefined || section !== undefined) return;
@@ -164,7 +173,8 @@ export async function addJsonOptions(file: FoundFile, draft: Draft): Promise<voi
     JSON.stringify(value ?? 0, (_, one: unknown) => (typeof one === "bigint" ? 0 : one)).length;
   // A record that has an id, or a short list among its fields, is no envelope.
   const isBulk = !isEntity && 3 * sizeOf(rows) > sizeOf(whole);
-  const isEnvelope = !sample.reachesEnd || (form === "array" && values.length > 1) || isBulk;
+  const isEnvelope =
+    !sample.reachesEnd || (form === "array" && values.length > 1 && values.some(Array.isArray)) || isBulk;
   if (isEnvelope) draft.options["rowsAt"] = first;
   const more = (isEnvelope ? others : [first, ...others]).slice(0, 5).map(valueCode).join(", ");
   if (isEnvelope) draft.comments.push("The values outside the array of rowsAt are not read.");

@@ -133,6 +133,8 @@ function commentsOf(columns: readonly SampledColumn[], proposal: ValueProposal):
           "marks",
           `The call drops the marks of footnotes, as in ${quoted(marked.trim())} of column ${name}.`,
         );
+      if (column.texts.includes("NaN") && !choices.has("NaN"))
+        choices.set("NaN", `Column ${name} has NaN, which makes its sum NaN; if that means NULL, add it to nullValue.`);
       // The column has numbers without the option too, but other ones.
       const grouped =
         column.type.kind === "double" && options?.["thousands"] === "." ? groupedByPoints(column.texts) : undefined;

@@ -273,3 +273,28 @@ test("names of groups that spread to the right get a comment", async () => {
     "Check the joined names",
   );
 });
+
+test("a joined header comes with the options for its last row alone, if that row names each column", async () => {
+  const code = await printed("joined.csv", ["Prices", ",2014,,2022", "town,low,high,mean", ...rows]);
+  expect(code).toMatch(/joined names.*skipRows: 2, headerRows: 1/);
+  expect(await printed("joined-gap.csv", ["town,size,price,", ",,low,high", ...rows])).not.toContain("headerRows: 1");
+});
+
+test("a total without a date is left out, and payments with that word are not offered", async () => {
+  const funds = ["2024-01-16,TOTAL BOND ETF,Buy,45,-3320.05", "2024-01-17,TOTAL STOCK ETF,Sell,10,738.81"];
+  const code = await printed("funds.csv", ["day,text,kind,cost,share", ...payments, ...funds, "Period Total,,,,-15.5"]);
+  expect(code).toContain("\n  skipLastRows: 1,");
+  expect(code).not.toContain("ETF");
+});
+
+test("measurements with a name like that of an id are numbers", async () => {
+  const code = await printed("air.csv", ["town,NO2,NO", "a,9,1.5", "b,27,NaN", "c,NA,NA", "d,31,2.25", "e,12,3.5"]);
+  expect(code).toMatch(/NO2: t.long[^]*NO: t.double[^]*Column "NO" has NaN[^]*nullValue: "NA"/);
+});
+
+test("objects without a common key are an envelope", async () => {
+  const envelope = (boards: readonly object[]): string[] => [JSON.stringify([{ charset: { name: "a" } }, { boards }])];
+  const boards = [1, 2, 3, 4].map((id) => ({ id, market: "shares" }));
+  expect(await printed("boards.json", envelope(boards))).toContain('\n  rowsAt: "[1].boards",');
+  expect(await printed("no-boards.json", envelope([]))).toContain('rowsAt can also read the rows of "[1].boards"');
+});

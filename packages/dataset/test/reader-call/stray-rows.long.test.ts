@@ -202,7 +202,6 @@ const rates = ["Graz,12.53,1311", "Linz,24.17,2522", "Wels,63.19,647", "Enns,11.
 const rateHead = "town,rate,people";
 
 test.each([
-  ["an average after empty rows", [rateHead, ...rates, "", "", "World Average,31.5,900"], '"World Average"'],
   ["means under any label", [rateHead, ...rates, "Austria,30.356,1087.8"], '"Austria"'],
   ["several statistics", [rateHead, ...rates, "Median,24.17,830", "Minimum,11.82,129"], '["Median", "Minimum"]'],
   ["a mean in the first row", [rateHead, "Mean,30.36,1088", ...rates], '"Mean"'],
@@ -216,6 +215,7 @@ test.each([
 
 test.each([
   ["a block after an empty row", ["", "Styria,17.2,88", "Tyrol,19.4,99"], 'skipRowsWith: ["Styria", "Tyrol"]'],
+  ["an average after empty rows", ["", "", "World Average,31.5,900"], 'skipRowsWith: "World Average"'],
   ["a row without a label", [",17.2,88"], "skipLastRows: 1"],
   ["an average that the rows do not confirm", ["EU average,17.2,88"], 'skipRowsWith: "EU average"'],
 ])("%s at the end stays in the printed call, and both reads name the option", async (_, end, remedy) => {
@@ -242,6 +242,18 @@ test("an average that has the year of the other rows causes a warning", async ()
 test("data with the words of statistics causes no warning", async () => {
   expect(await warningsOf(await save([rateHead, ...rates, "Max,17.25,88"]))).toBe("");
   expect(await warningsOf(await save([rateHead, "Mean age,1.5,2", ...rates, "Mean pay,17.25,88"]))).toBe("");
+});
+
+test("rows that have the sums of their dates are offered, wherever they stand", async () => {
+  const rowsOf = (town: string, sum: number): string[] => [1, 2].map((day) => `${town},2024-01-0${day},${sum * day}`);
+  const parts = [...rowsOf("Graz", 13), ...rowsOf("Linz", 29), ...rowsOf("Wels", 47)];
+  const lines = ["town,day,cases", ...parts, ...rowsOf("Total", 89), ...rowsOf("Enns", 0)];
+  expect(await printed(await save(lines))).toContain('if so, pass skipRowsWith: "Total"');
+});
+
+test("the printed call takes no section whose rows are all skipped", async () => {
+  const lines = ["Kind,a,b,c,d,e,f", "Account,1,2,3,4,5,6", "Cash,5", "Trade,A,1", "Trade,B,2", "Fee,a,b,1"];
+  expect(await printed(await save(lines), { skipRowsWith: "Account" })).not.toContain("\n  skipRows: 0,");
 });
 
 test("a label that all rows share marks no totals", async () => {

@@ -4,6 +4,7 @@ import { distinctNames } from "../csv/sniff-csv.ts";
 import { hasTotalWord, isFilled, skippedLabels, type TableLayout, type TableRow } from "../text/odd-rows.ts";
 import { totalLabel } from "../text/spellings.ts";
 import { optionsCode, quoted, valueCode, type AdvisedOptions } from "./advised-options.ts";
+import { mayOffer } from "./data-rows.ts";
 import { findStrays, strayRemedy, type Table } from "./stray-rows.ts";
 import { findEnd, type Extent } from "./table-end.ts";
 import { linesOf, withoutFillers, withZeros, type Line } from "./table-lines.ts";
@@ -63,6 +64,8 @@ export function proposeLayout(sampled: SampledRows, given: ScanNode["options"]):
     remarks: [...inside.remarks, ...(hasOneHeader && header !== undefined ? recasedNames(header) : [])],
     size: sizeOf(top, table.lines),
     next: next && { ...sizeOf(next, below.slice(below.indexOf(next) + 1)), skipRows: next.row.line - 1 },
+    lastHeaderRow:
+      heads.length > 1 && header !== undefined && namesAll(header, heads) ? header.row.line - 1 : undefined,
     others: others.map(({ cells, row }) => ({ label: cells.find(isFilled) ?? "", skipRows: row.line - 1 })),
     advice: `pass ${optionsCode(options)}${choice}`,
     refusal: optionsCode({
@@ -74,6 +77,12 @@ export function proposeLayout(sampled: SampledRows, given: ScanNode["options"]):
     outside: new Set(outside.flatMap(({ cells }) => cells)),
     isSure: findings.length > 0 && findings.every(({ isSure }) => isSure),
   };
+}
+
+/** True if the last row of a header has a name for each column that the other rows name, apart from the first one. */
+function namesAll({ cells }: Line, heads: readonly Line[]): boolean {
+  const [, ...named] = [...new Set(heads.flatMap(({ filled }) => filled))].sort((a, b) => a - b);
+  return named.every((at) => cells[at]);
 }
 
 function sizeOf(top: Line | undefined, lines: readonly Line[]): TableLayout["size"] {
@@ -114,7 +123,8 @@ function strayFindings(
     isLikely: one.certainty === "likely",
   }));
   const lists = open.flatMap(({ labels }) => (labels === undefined ? [] : [labels]));
-  if (lists.length > 1) {
+  const listed = strays.flatMap(({ labels, lines: own }) => (labels === undefined ? [] : own));
+  if (lists.length > 1 && mayOffer(listed.length, lines.length)) {
     const code = valueCode([...skipRowsWith, ...lists.flat()]);
     remarks.push({ what: `to leave out all of these rows, pass skipRowsWith: ${code}`, isLikely: false });
   }

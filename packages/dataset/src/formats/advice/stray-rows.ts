@@ -1,7 +1,8 @@
 // Finds the rows inside a table that are no data, and the remedy that leaves out exactly these rows.
 import { hasTotalWord, repeatsHeader } from "../text/odd-rows.ts";
 import { quoted, valueCode } from "./advised-options.ts";
-import { findSumRows } from "./sum-rows.ts";
+import { limitTest, mayOffer } from "./data-rows.ts";
+import { findDailySums, findSumRows } from "./sum-rows.ts";
 import { findSummaries, type Certainty } from "./summary-rows.ts";
 import { cellKindOf, namesBalance, shapeOf, type Line, type Shape } from "./table-lines.ts";
 
@@ -18,6 +19,8 @@ export interface Strays {
 
 interface Rule extends Pick<Strays, "kind" | "certainty"> {
   readonly fits: (line: Line) => boolean;
+  /** True if arithmetic, or a comparison with the header, shows that a row is no data. Default: false. */
+  readonly proves?: (line: Line) => boolean;
 }
 
 export interface Table {
@@ -53,13 +56,24 @@ export function findStrays(table: Table): readonly Strays[] {
   // A value that all rows have tells nothing about one of them.
   const shared = new Set(rest[0]?.cells.filter((cell, at) => rest.every(({ cells }) => cells[at] === cell)));
   /** Each row belongs to the first rule that takes it. */
-  const take = ({ kind, certainty, fits }: Rule): void => {
-    const own = rest.filter(fits);
-    const [first] = own;
+  const take = ({ kind, certainty, fits, proves }: Rule): void => {
+    const { own = [], others = [] } = Object.groupBy(rest, (line) => (fits(line) ? "own" : "others"));
     // If most rows have no number, the numbers are only missing.
     const isMissing = kind === "heading" || kind === "continuation";
-    if (first === undefined || own.length === rest.length || (isMissing && 2 * own.length > lines.length)) return;
-    rest = rest.filter((line) => !fits(line));
+    if (own.length === 0 || others.length === 0 || (isMissing && 2 * own.length > lines.length)) return;
+    const limitOf = limitTest(others, shape);
+    const { remove = [], offer = [] } = Object.groupBy(own, (line) => {
+      const limit = proves?.(line) === true ? "remove" : limitOf(line);
+      return limit === "remove" && certainty !== "sure" ? "offer" : limit;
+    });
+    add(remove, kind, certainty);
+    add(offer, kind, certainty === "sure" ? "likely" : certainty);
+  };
+  const add = (own: readonly Line[], kind: Strays["kind"], certainty: Certainty): void => {
+    const [first] = own;
+    if (first === undefined) return;
+    const taken = new Set(own);
+    rest = rest.filter((line) => !taken.has(line));
     const labels = labelsOf(own, rest);
     const words = wordsOf(first);
     const label = quoted(labels?.[0] ?? words.find((word) => !shared.has(word)) ?? words[0] ?? first.cells.join());
@@ -95,6 +109,7 @@ function rulesForSummaries(
       kind: "summary",
       certainty,
       fits: (line) => summaries.get(line)?.certainty === certainty && summaries.get(line)?.isTotal === isTotal,
+      proves: (line) => summaries.get(line)?.isProven === true,
     }));
   return [rulesOf(false), rulesOf(true)];
 }
@@ -111,6 +126,7 @@ function rulesForWords(lines: readonly Line[], heads: readonly Line[], shape: Sh
     {
       kind: "header",
       certainty: "sure",
+      proves: () => true,
       fits: ({ cells }) =>
         heads.some(
           (head) =>
@@ -153,14 +169,31 @@ function rulesForSums(
   const summing = new Set(subtotals.filter((line) => !isDated(line)));
   // Among many rows with a name such as `TotalEnergies`, a few equal their neighbors by chance.
   const labelsSums = 4 * subtotals.filter(isLabeled).length >= lines.filter(isLabeled).length;
+  const sums = new Set([total, ...subtotals, ...findDailySums(lines.filter(isLabeled), lines, shape)]);
+  // Rounded or withheld values hide some sums, so a label is judged by all its rows.
+  const labeled = Map.groupBy(lines.filter(isLabeled), ({ cells }) => cells.find(hasTotalWord));
+  const proven = new Set(
+    [...labeled.values()].filter((own) => 2 * own.filter((line) => sums.has(line)).length >= own.length).flat(),
+  );
   return [
     {
       kind: "total",
       certainty: isPlaced && !isDated(total) ? "sure" : "possible",
       fits: (line) => line === total,
+      proves: () => true,
     },
-    { kind: "total", certainty: labelsSums ? "likely" : "possible", fits: isLabeled },
-    { kind: "total", certainty: top && summing.has(top) ? "likely" : "possible", fits: (line) => summing.has(line) },
+    {
+      kind: "total",
+      certainty: labelsSums ? "likely" : "possible",
+      fits: isLabeled,
+      proves: (line) => proven.has(line),
+    },
+    {
+      kind: "total",
+      certainty: top && summing.has(top) ? "likely" : "possible",
+      fits: (line) => summing.has(line),
+      proves: () => true,
+    },
   ];
 }
 
@@ -193,6 +226,7 @@ export function strayRemedy(
   skipped: readonly string[],
 ): string {
   const taken = new Set(own);
+  if (!mayOffer(own.length, lines.length)) return "if so, filter such rows out";
   if (labels === undefined && skipLastRows !== undefined && lines.slice(-own.length).every((line) => taken.has(line)))
     return `if so, pass skipLastRows: ${skipLastRows + own.length}`;
   const key = header?.filled.find((at) => lines.every((line) => taken.has(line) === !line.cells[at]));

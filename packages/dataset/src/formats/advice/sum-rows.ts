@@ -67,6 +67,20 @@ export function findSumRows(lines: readonly Line[], { kinds }: Shape, isWhole: b
   };
 }
 
+/** Returns those candidates that have the sum of the other rows of their date, in any column. */
+export function findDailySums(candidates: readonly Line[], lines: readonly Line[], { kinds }: Shape): readonly Line[] {
+  const date = [...kinds.keys()].find((at) => kinds.get(at) === "date");
+  if (date === undefined || candidates.length === 0) return [];
+  const numbers = [...kinds.keys()].filter((at) => kinds.get(at) === "number").slice(0, columnsMax);
+  const days = Map.groupBy(lines, ({ cells }) => cells[date]);
+  const wanted = new Set(candidates);
+  return [...new Set(candidates.map(({ cells }) => cells[date]))].flatMap((day) => {
+    const own = days.get(day) ?? [];
+    const columns = numbers.map((at) => columnOf(own.map(({ cells }) => cells[at])));
+    return own.filter((line, at) => wanted.has(line) && columns.some((column) => digitsOfTotal(column, at, 1) > 0));
+  });
+}
+
 function columnOf(texts: readonly (string | undefined)[]): Column {
   const decimal = decimalOf(texts);
   const amounts = texts.map((text) => Math.round(1000 * amountOf(text, decimal)));

@@ -10,6 +10,8 @@ export interface Summary {
   readonly certainty: Certainty | undefined;
   /** True if the row has the label or the values of a total. The rules for sums judge it first. */
   readonly isTotal: boolean;
+  /** True if its numbers are statistics of the data. */
+  readonly isProven: boolean;
 }
 
 /** Maximum number of such rows at one end. */
@@ -145,14 +147,16 @@ function judge(
   const isDated = [...shape.kinds].some(
     ([at, kind]) => (kind === "date" || (kind === "year" && named.length === 0)) && cellKindOf(cells[at]) === kind,
   );
-  if (isDated && named.length === 0) return { certainty: isApart ? "possible" : undefined, isTotal: false };
+  if (isDated && named.length === 0)
+    return { certainty: isApart ? "possible" : undefined, isTotal: false, isProven: false };
+  const isProven = isSum || isComputed || chance < 1e-3;
   const hasTotalLabel = labels.some((at) => hasTotalWord(cells[at]) && isUsual(at, (cell) => !hasTotalWord(cell)));
   const isTotal = !isDated && named.length === 0 && (isSum || hasTotalLabel);
   const signCount = [isApart, isBeyond, lacking.length > 0, hasOddKey, hasOddNumber].filter(Boolean).length;
   const isNamed = named.includes("clear")
     ? signCount > 0 || isComputed
     : named.length > 0 && signCount + Number(isComputed) > 1;
-  if (!isDated && (isNamed || chance < 1e-5)) return { certainty: "sure", isTotal };
+  if (!isDated && (isNamed || chance < 1e-5)) return { certainty: "sure", isTotal, isProven };
   const isLikely =
     named.includes("clear") ||
     (named.length > 0 && (signCount > 0 || isComputed)) ||
@@ -161,6 +165,6 @@ function judge(
     (lacking.includes(first) && labels.every((at) => near.some((row) => row.cells[at] === cells[at]))) ||
     (hasOddKey && shape.kinds.get(first) !== "number") ||
     chance < 1e-3;
-  if (isLikely && !isDated) return { certainty: "likely", isTotal };
-  return { certainty: signCount > 0 || named.includes("clear") ? "possible" : undefined, isTotal };
+  if (isLikely && !isDated) return { certainty: "likely", isTotal, isProven };
+  return { certainty: signCount > 0 || named.includes("clear") ? "possible" : undefined, isTotal, isProven };
 }

@@ -1,6 +1,7 @@
 import { amountOf, decimalOf, hasTotalWord } from "../text/odd-rows.ts";
 import { totalLabel } from "../text/spellings.ts";
 import type { Gap } from "../text/table-edges.ts";
+import { limitTest } from "./data-rows.ts";
 import {
   cellKindOf,
   fitOf,
@@ -9,6 +10,7 @@ import {
   isSolid,
   linesOf,
   namesBalance,
+  noteStart,
   shapeOf,
   type Line,
   type Shape,
@@ -56,12 +58,22 @@ export function findEnd(lines: readonly Line[], header: Line | undefined, { hasE
     isNote(line, own, shape) ||
     (line.row.values.length < fields && (!isData(line, shape) || fitOf(line, shape).words > 0));
   const first = last < 0 ? -1 : own.findIndex((line, at) => at > last && isBeyond(line));
-  const notes = first < 0 ? own.length : first;
+  const proposed = first < 0 ? own.length : first;
+  /** Counts the rows from a position on, up to the last one that has the shape of the data. */
+  const dataCountIn = (from: number, to: number): number => {
+    if (from === to) return 0;
+    const limitOf = limitTest(own.slice(0, from), shape);
+    return own.slice(from, to).findLastIndex((line) => limitOf(line) !== "remove") + 1;
+  };
+  const notes = proposed + dataCountIn(proposed, own.length);
   let totals = notes;
   const endsWithTotal = (rows: readonly Line[]): boolean => {
     // A total may or may not count an opening balance.
     const hasBalance = rows[0]?.cells.some(namesBalance) === true;
-    return (hasBalance ? [rows, rows.slice(1)] : [rows]).some((one) => isTotal(one, shape, isWhole || hasOtherTable));
+    const evidence = (hasBalance ? [rows, rows.slice(1)] : [rows]).map((one) =>
+      evidenceOfTotal(one, shape, isWhole || hasOtherTable),
+    );
+    return evidence.includes("sums") || (evidence.includes("label") && dataCountIn(rows.length - 1, rows.length) === 0);
   };
   while (notes - totals < totalsMax && totals > 2 && endsWithTotal(own.slice(0, totals))) totals -= 1;
   const below = own.slice(notes);
@@ -167,9 +179,6 @@ function startsTable(lines: readonly Line[], from: number, shape: Shape): boolea
   );
 }
 
-const noteStart =
-  /^(?:(?:data )?sources?|(?:foot)?notes?|quellen?|fuente|fonte|notas?|anmerkung(?:en)?|hinweis|key|contact)\s*(?:\d*:|$)|^(?:©|copyright\b|\*+\s*\S|[([]\w[)\]] |\d[.)/]? \p{L}+ \p{L}+ |end of\b)/iu;
-
 /** True for a row that differs from the table in more than its missing values. */
 function isNote(line: Line, lines: readonly Line[], shape: Shape): boolean {
   const [at = 0] = line.filled;
@@ -197,10 +206,10 @@ function isNote(line: Line, lines: readonly Line[], shape: Shape): boolean {
 }
 
 /**
- * True if the last row has the sums of the others. A row that is labeled as a total, or lacks its label, needs one sum. Any other row
- * needs sums that are unlikely by chance.
+ * Tells why the last row is a total. A row that is labeled as a total, or lacks its label, needs one sum. Any other row needs sums that
+ * are unlikely by chance. undefined: it is no total.
  */
-function isTotal(lines: readonly Line[], shape: Shape, isWhole: boolean): boolean {
+function evidenceOfTotal(lines: readonly Line[], shape: Shape, isWhole: boolean): "sums" | "label" | undefined {
   const last = lines.at(-1) as Line;
   const labelOf = ({ cells, filled }: Line): string => cells[filled[0] ?? 0] ?? "";
   const above = lines.slice(0, -1);
@@ -210,24 +219,25 @@ function isTotal(lines: readonly Line[], shape: Shape, isWhole: boolean): boolea
   const numbers = last.filled.filter(
     (at) => !countsUp(at) && shape.kinds.get(at) === "number" && /^(?:number|year)$/.test(cellKindOf(last.cells[at])),
   );
-  if (numbers.length === 0) return false;
-  if (totalLabel.test(labelOf(last)) && !above.some((line) => labelOf(line) === labelOf(last))) return true;
+  if (numbers.length === 0) return undefined;
+  const hasLabel = totalLabel.test(labelOf(last)) && !above.some((line) => labelOf(line) === labelOf(last));
   const [first = 0] = shape.used;
-  const hasWord = last.cells.some(hasTotalWord);
+  const hasWord = hasLabel || last.cells.some(hasTotalWord);
   const lacking = shape.used.filter((at) => !last.cells[at] && above.every(({ cells }) => cells[at]));
-  const isOnlyTotal = hasWord && !above.some(({ cells }) => cells.some(hasTotalWord));
+  const isOnlyTotal = last.cells.some(
+    (cell, at) => hasTotalWord(cell) && !above.some(({ cells }) => hasTotalWord(cells[at])),
+  );
   // The sale of all that was bought has the sum too, but it also has a date and a description.
   const kinds = last.cells.map((cell) => cellKindOf(cell));
-  if (!hasWord && (kinds.includes("date") || kinds.filter((kind) => kind === "text").length > 2)) return false;
+  if (!hasWord && (kinds.includes("date") || kinds.filter((kind) => kind === "text").length > 2)) return undefined;
   // A label among dates, or in a row that lacks values, is no name.
   const isOdd = shape.kinds.has(first)
     ? cellKindOf(last.cells[first]) === "text"
     : 2 * last.filled.length <= shape.width;
-  if (
-    isOnlyTotal &&
-    (isOdd || /^(?:column|overall) totals?$/i.test(labelOf(last)) || (lacking.length > 1 && above.length > 3))
-  )
-    return true;
+  const isLabeled =
+    hasLabel ||
+    (isOnlyTotal &&
+      (isOdd || /^(?:column|overall) totals?$/i.test(labelOf(last)) || (lacking.length > 1 && above.length > 3)));
   const parts = above.filter((line) => !/^(?:sub|grand )?-?total|total$/i.test(labelOf(line)));
   const lacksLabel = last.cells[first] === "" && parts.every(({ cells }) => cells[first] !== "");
   const isMarked = lacksLabel || hasWord;
@@ -237,6 +247,8 @@ function isTotal(lines: readonly Line[], shape: Shape, isWhole: boolean): boolea
     const amounts = texts.map((text) => amountOf(text, decimal)).filter((amount) => amount !== 0);
     const sum = amounts.reduce((a, b) => a + b, 0);
     const total = amountOf(last.cells[at], decimal);
+    if (total === 0)
+      return isLabeled && amounts.length === 0 && numbers.every((one) => last.cells[one] === last.cells[at]);
     if (!isWhole) return isMarked && sum !== 0 && total / sum >= 1;
     const isLarge = Math.abs(total) >= 1000 || !Number.isInteger(total);
     // Published tables round each number by itself.
@@ -246,9 +258,10 @@ function isTotal(lines: readonly Line[], shape: Shape, isWhole: boolean): boolea
     const times = hasWord && amounts.length > 3 ? [1, 2] : [1];
     return amounts.length >= countMin && times.some((factor) => Math.abs(sum / total / factor - 1) < tolerance);
   });
-  if (hasWord && hasTwoParts(last, above.slice(-200), numbers)) return true;
+  if (hasWord && hasTwoParts(last, above.slice(-200), numbers)) return "sums";
   const isTelling = (at: number): boolean => (last.cells[at]?.match(/[1-9]/g)?.length ?? 0) >= 4 && parts.length > 3;
-  return isMarked ? sums.length > 0 : 2 * sums.length > numbers.length || sums.some(isTelling);
+  if (isMarked ? sums.length > 0 : 2 * sums.length > numbers.length || sums.some(isTelling)) return "sums";
+  return isLabeled ? "label" : undefined;
 }
 
 /** True if two rows add up to a total in several columns, as the subtotals of its parts do. */

@@ -25,6 +25,8 @@ interface Candidate {
   readonly path: string;
   readonly length: number;
   readonly hasObjects: boolean;
+  /** True for an empty array, until an envelope around it shows that it is the place of the rows. */
+  readonly isDoubtful?: boolean;
 }
 
 /** An object or an array whose end has not come yet. */
@@ -35,11 +37,15 @@ interface Container {
   member: string | number;
   objectCount: number;
   arrayCount: number;
+  /** The keys of the objects in an array. undefined: two of them have the same key. */
+  keys: Set<string> | undefined;
   readonly inner: Candidate[];
 }
 
 /** Bounds the work for deeply nested values. */
 const depthMax = 16;
+
+const emptyArray: Candidate = { path: "", length: 0, hasObjects: false, isDoubtful: true };
 
 /**
  * Returns the values of `rowsAt` that fit the start of a JSON file: its arrays of objects, and then its arrays of arrays, each with the
@@ -52,9 +58,10 @@ export function findRowsAt(text: string): readonly string[] {
     const container = open.pop();
     if (container === undefined || open.length > depthMax) return;
     const parent = open.at(-1);
-    for (const one of candidatesOf(container, { end, isCut })) {
+    const isEmpty = container.member === 0 && !isCut && text.slice(container.start + 1, end).trim() === "";
+    for (const one of isEmpty ? [emptyArray] : candidatesOf(container, { end, isCut })) {
       if (parent !== undefined) parent.inner.push({ ...one, path: `${stepText(parent.member)}${one.path}` });
-      else if (one.path !== "") found.push(one);
+      else if (one.path !== "" && one.isDoubtful !== true) found.push(one);
     }
   };
   let lastString = '""';
@@ -63,11 +70,23 @@ export function findRowsAt(text: string): readonly string[] {
     if (token === "{" || token === "[") {
       const isArray = token === "[";
       if (parent !== undefined) parent[isArray ? "arrayCount" : "objectCount"] += 1;
-      open.push({ start: index, isArray, member: isArray ? 0 : '""', objectCount: 0, arrayCount: 0, inner: [] });
+      open.push({
+        start: index,
+        isArray,
+        member: isArray ? 0 : '""',
+        objectCount: 0,
+        arrayCount: 0,
+        keys: isArray ? new Set() : undefined,
+        inner: [],
+      });
     } else if (token === "}" || token === "]") close(index, false);
     else if (token.startsWith('"')) lastString = token;
     else if (typeof parent?.member === "number") parent.member += 1;
-    else if (parent !== undefined && token === ":") parent.member = lastString;
+    else if (parent !== undefined && token === ":") {
+      parent.member = lastString;
+      const array = open.at(-2);
+      if (array?.keys !== undefined) array.keys = array.keys.has(lastString) ? undefined : array.keys.add(lastString);
+    }
   }
   while (open.length > 0) close(text.length, true);
   found.sort((left, right) => Number(right.hasObjects) - Number(left.hasObjects) || right.length - left.length);
@@ -75,12 +94,14 @@ export function findRowsAt(text: string): readonly string[] {
 }
 
 function candidatesOf(
-  { start, isArray, objectCount, arrayCount, inner }: Container,
+  { start, isArray, objectCount, arrayCount, keys, inner }: Container,
   { end, isCut }: { readonly end: number; readonly isCut: boolean },
 ): readonly Candidate[] {
   // An array with objects and arrays is an envelope, such as `[{page}, [rows]]`.
   if (!isArray || objectCount > 0 === arrayCount > 0) return inner;
   const own = { path: "", length: end - start, hasObjects: objectCount > 0 };
+  // So are objects without a common key, such as `[{meta}, {"boards": [rows]}]`.
+  if (objectCount > 1 && keys !== undefined) return [own, ...inner.map((one) => ({ ...one, isDoubtful: false }))];
   // A single element may be a row, or another envelope.
   const others = objectCount + arrayCount === 1 ? inner.filter(({ hasObjects }) => hasObjects) : [];
   return isCut && others.length > 0 ? others : [own, ...others];

@@ -29,6 +29,8 @@ export interface TableLayout {
   readonly size: { readonly label: string; readonly cellCount: number };
   /** The same for the rest of the file if another table starts there, and the lines above it. */
   readonly next?: (TableLayout["size"] & { readonly skipRows: number }) | undefined;
+  /** Number of lines above the last row of a joined header. undefined: no such row has a name for each column. */
+  readonly lastHeaderRow?: number | undefined;
   /** The headers of tables above and below this one, with the lines above each. */
   readonly others: readonly { readonly label: string; readonly skipRows: number }[];
   /** The options that read the table, and the same as a sentence. */

@@ -32,6 +32,8 @@ export interface StringWarning {
   readonly isShared?: boolean;
   /** True if it needs a code that programs for 0.1.4 cannot fail on, because they read the column without a warning. */
   readonly isAmbiguous?: boolean;
+  /** True if the column has the name of an id. Programs for 0.1.5 read it without a warning, so it needs a code that they cannot fail on. */
+  readonly isNamedAsId?: boolean;
   /** The values for which the advice still has to find the cause and the remedy. undefined: `what` has them. */
   readonly suspect?: { readonly kind: "number" | "date"; readonly texts: readonly string[] };
   /** True if it is raised for a query that casts the strings as they are, and for no other. */
@@ -97,12 +99,13 @@ export function findStringWarnings(columns: readonly StringColumn[], reading: Re
         });
       if (total !== undefined || isIdentifier({ name, spelled, others })) return [];
       units ??= tables[0] && scan.options["header"] !== false ? unitsOf(tables[0]) : undefined;
-      if (units?.has(name) === true)
+      const isNamedAsId = hasIdName(name);
+      if (units?.has(name) === true && !isNamedAsId)
         return warning(`${unitsCause}; ${layoutHint(tables[0]?.layout, "start") ?? unitsRemedy}`, {
           isAmbiguous,
           isShared: true,
         });
-      return warning(what, { isAmbiguous, suspect: { kind, texts } });
+      return warning(what, { isAmbiguous, isNamedAsId, suspect: { kind, texts } });
     },
   );
   raiseStringWarnings(totals);
@@ -120,10 +123,12 @@ function hasSpacedSign(text: string): boolean {
 /** Raises the warnings of one scan. */
 export function raiseStringWarnings(all: readonly StringWarning[], raise: WarningSink = raiseWarning): void {
   const warn = (what: string, of: readonly StringWarning[]): void => {
-    const ofStrings = of.every(({ isAmbiguous }) => isAmbiguous === true)
+    const ofStrings = of.every(({ isAmbiguous, isNamedAsId }) => isAmbiguous === true || isNamedAsId === true)
       ? "TUTTI_AMBIGUOUS_INPUT"
       : "TUTTI_GUESSED_DATA";
-    const code = of.every(({ isAboutCast }) => isAboutCast === true) ? "TUTTI_UNCLEAR_VALUES" : ofStrings;
+    const code = of.every(({ isAboutCast, isNamedAsId }) => isAboutCast === true || isNamedAsId === true)
+      ? "TUTTI_UNCLEAR_VALUES"
+      : ofStrings;
     raise({ code, message: hideSecrets(what), repeats: true });
   };
   const shared = all.find(({ isShared }) => isShared === true);
@@ -157,9 +162,22 @@ function findSpelled(texts: readonly string[], spelling: Spelling): string | und
 const identifierName =
   /(?:^|[^a-z])(?:id|key|(?:zip|post|postal|bar)?code|zip|postal|plz|(?:tele)?phone|fax|sku|isbn|ean|version|no|nr|(?<=.)number)[^a-z]*$/;
 
+function hasIdName(name: string): boolean {
+  return identifierName.test(name.replaceAll(/(?<=[a-z])(?=[A-Z])/g, " ").toLowerCase());
+}
+
+/** True for the gas NO2, and for fractions with gaps. Versions and codes, such as those of diseases, only look like fractions. */
+function isMeasured({ name, spelled, others }: Sample): boolean {
+  if (/(?<![A-Za-z])NO[23](?!\d)|^no[23](?!\d)/.test(name)) return true;
+  const fractions = spelled.filter((text) => /^\s*-?\d+[.,]0*[1-9]\d*\s*$/.test(text));
+  const hasGaps = others.length > 0 && others.every((text) => spellingOf(text.trim()) === "missing");
+  return hasGaps && 2 * fractions.length > spelled.length && !/version|code/i.test(name);
+}
+
 /** True for ids, postal codes and the like. */
-export function isIdentifier({ name, spelled, others }: Sample): boolean {
-  if (identifierName.test(name.replaceAll(/(?<=[a-z])(?=[A-Z])/g, " ").toLowerCase())) return true;
+export function isIdentifier(sample: Sample): boolean {
+  const { name, spelled, others } = sample;
+  if (hasIdName(name) && !isMeasured(sample)) return true;
   if (!spelled.every((text) => /^\s*\d+[a-z]?\s*$/.test(text))) return false;
   // A sheet stores codes of one length as text on purpose.
   if (others.length === 0) return spelled.every((text) => /^\d{4,}$/.test(text) && text.length === spelled[0]?.length);

@@ -64,6 +64,7 @@ test.each([
   ['{"links":[{"a":1}],"data":[{"tags":[{"b":1}]},{"tags":[]}]}', ["data", "links"]],
   ['{"bbox":[1,2],"features":[{"geometry":{"coordinates":[[1,2],[3,4]]}}]}', ["features"]],
   ['[{"page":1},[{"year":2023},{"year":2024}]]', ["[1]"]],
+  ['[{"meta":{"a":1}},{"boards":[{"a":1},{"a":"cut', ["[1].boards"]],
   ['{"a.b":{"series":[{"data":[{"x":1},{"x":2}]}]}}', ['["a.b"].series', '["a.b"].series[0].data']],
   ['{"series":[{"data":[{"x":1},{"x":"cut', ["series[0].data"]],
   ['{"data":[[1,2],[3,4]]}\n{"data":[[5,6]]}', ["data"]],
