@@ -78,7 +78,7 @@ export function namesBalance(cell: string): boolean {
   );
 }
 
-export const noteStart =
+export const noteStart: RegExp =
   /^(?:(?:data )?sources?|(?:foot)?notes?|quellen?|fuente|fonte|notas?|anmerkung(?:en)?|hinweis|key|contact)\s*(?:\d*:|$)|^(?:©|copyright\b|\*+\s*\S|[([]\w[)\]] |\d[.)/]? \p{L}+ \p{L}+ |end of\b)/iu;
 
 /** Number of first rows that decide the shape. */
