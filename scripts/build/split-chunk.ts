@@ -72,11 +72,12 @@ function cyclesOf(statements: readonly Statement[], atImport: ReadonlySet<string
     return { first, found };
   });
   // Statements that reach the same ones are in one cycle.
-  const cycles = Map.groupBy(
-    reached.toSorted((one, other) => other.found.size - one.found.size),
-    ({ found }) => statements.map((one) => found.has(one)).join(),
-  );
-  return [...cycles.values()].map((cycle) => cycle.map(({ first }) => first));
+  const cycles = new Map<string, Group>();
+  for (const { first, found } of reached.toSorted((one, other) => other.found.size - one.found.size)) {
+    const key = statements.map((one) => found.has(one)).join();
+    cycles.set(key, [...(cycles.get(key) ?? []), first]);
+  }
+  return [...cycles.values()];
 }
 
 interface ChunkNames {
