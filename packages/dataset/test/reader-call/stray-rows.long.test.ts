@@ -72,6 +72,12 @@ test.each([
   expect(code).not.toContain("\n  skip");
 });
 
+test("the filter for headings uses no column in which rows of data have a marker for NULL", async () => {
+  const section = (name: string): string[] => [`${name},,`, `${name} a,na,17`, `${name} b,3,40`, `${name} c,8,91`];
+  const code = await printed(await save(["item,old,new", ...["Ash", "Elm", "Fir", "Oak", "Yew"].flatMap(section)]));
+  expect(code).toContain('filter(col("new").isNotNull())');
+});
+
 test("the printed call names a row that sums up the rows below it", async () => {
   const lines = [head, "Ried,5,6", "East,3620,3833", ...towns];
   expect(await printed(await save(lines))).toMatch(/\/\/.*"East".*totals.*skipRowsWith: "East"/);

@@ -229,7 +229,10 @@ export function strayRemedy(
   if (!mayOffer(own.length, lines.length)) return "if so, filter such rows out";
   if (labels === undefined && skipLastRows !== undefined && lines.slice(-own.length).every((line) => taken.has(line)))
     return `if so, pass skipLastRows: ${skipLastRows + own.length}`;
-  const key = header?.filled.find((at) => lines.every((line) => taken.has(line) === !line.cells[at]));
+  // A placeholder may become NULL, too.
+  const key = header?.filled.find((at) =>
+    lines.every((line) => (taken.has(line) ? !line.cells[at] : cellKindOf(line.cells[at]) !== "none")),
+  );
   const name = header?.cells[key ?? -1];
   // A condition also holds for the next export.
   if (name !== undefined && (labels === undefined || labels.length > 3))
