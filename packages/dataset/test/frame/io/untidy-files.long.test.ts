@@ -19,8 +19,8 @@ async function warningsOf(content: string | Buffer, options: object = {}): Promi
   return warnings.toSorted();
 }
 
-const labeled = expect.stringMatching(/^\[TUTTI_AMBIGUOUS_INPUT\] .*row of totals.*filter it out/);
-const inside = expect.stringMatching(/^\[TUTTI_UNCLEAR_TABLE\] .*if so, pass skipRowsWith: "Total"/);
+const labeled: unknown = expect.stringMatching(/^\[TUTTI_AMBIGUOUS_INPUT\] .*row of totals.*filter it out/);
+const inside: unknown = expect.stringMatching(/^\[TUTTI_UNCLEAR_TABLE\] .*if so, pass skipRowsWith: "Total"/);
 
 test.each([
   ["town,n\nGraz,3\nLinz,5\nTotal,8", [labeled]],
