@@ -25,7 +25,7 @@ import { windowFunctions } from "./window-functions.ts";
 import { vectorFunctions } from "./vector-functions.ts";
 import type { FunctionEntry } from "./function-entry.ts";
 
-/** Returns related functions. In the built package, their file runs at the first call. */
+/** Returns related functions. In the built package, they are compiled at the first call. */
 export type Family = () => readonly FunctionEntry[];
 
 /** All families, in the order in which functions are listed and suggested. No name or alias is in two of them. */
