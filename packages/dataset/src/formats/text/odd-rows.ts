@@ -151,7 +151,7 @@ export function decimalOf(texts: Cells): string {
 interface OddRowSearch {
   /** True if the last row is that of the file. */
   readonly hasEnd: boolean;
-  /** False if only the start and the end of the table count. Default: true. */
+  /** False if only the start and the end of the table count, and signs of statistics do not. Default: true. */
   readonly looksInside?: boolean;
 }
 
@@ -203,12 +203,11 @@ export function mayHaveOddRows(
     values.slice(0, 3).some((text, at) => statisticIn(text) !== undefined && statisticIn(usual[at]) === undefined);
   if (namesStatistic(first)) return true;
   if (last === undefined) return false;
-  if (namesStatistic(last) || repeatsHeader(last, names) || (!isFilled(last[0]) && isFilled(usual[0]))) return true;
-  return (
-    isSparse(last) ||
-    hasWord(last) ||
-    last.some((text, at) => hasTotalWord(text) || mayBeSum(rows, at, "last") || mayBeMean(rows, at))
-  );
+  if (repeatsHeader(last, names) || isSparse(last) || hasWord(last)) return true;
+  if (last.some((text, at) => hasTotalWord(text) || mayBeSum(rows, at, "last"))) return true;
+  // Every file of a clean folder may end with these signs, such as a row for the metric `max`.
+  const lacksKey = !isFilled(last[0]) && isFilled(usual[0]);
+  return looksInside && (namesStatistic(last) || lacksKey || last.some((_, at) => mayBeMean(rows, at)));
 }
 
 /** True if the last value of a column is the mean of the others. A long column is only added up if that value has more decimals than its neighbors. */
