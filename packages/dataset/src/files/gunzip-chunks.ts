@@ -13,8 +13,8 @@ export async function* gunzipChunks(file: Pick<FileReader, "read">, name: string
   await checkPadding(readChunks(file, gunzip.bytesWritten, Infinity), name, gunzip.bytesWritten);
 }
 
-/** The first byte of a gzip member. */
-const memberStart = 0x1f;
+/** The first bytes of a gzip member. */
+const memberStart = [0x1f, 0x8b, 0x08];
 
 /**
  * Node.js stops without an error at a zero byte after a member. Throws `unreadable` if the rest of the file, from `offset` on, has another
@@ -25,7 +25,9 @@ export async function checkPadding(rest: AsyncIterable<Buffer>, name: string, of
   for await (const chunk of rest) {
     if (chunk.equals(Buffer.alloc(chunk.length))) continue;
     const what = `${hideSecrets(name)}: data follows the zero bytes at offset ${offset}`;
-    if (chunk.find((byte) => byte !== 0) === memberStart)
+    const at = chunk.findIndex((byte) => byte !== 0);
+    // The chunk may end within these bytes.
+    if (chunk.subarray(at, at + memberStart.length).every((byte, index) => byte === memberStart[index]))
       throw new DatasetError("unreadable", `cannot read ${what}, so the compressed file is damaged; ${remedy}`);
     warnOnce("TUTTI_UNCLEAR_TABLE", `${what}, and is not read; if it is no trailer, ${remedy}`);
     return;

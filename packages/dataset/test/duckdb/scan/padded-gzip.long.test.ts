@@ -34,3 +34,10 @@ test("other data after zero bytes is ignored with a warning, because it may be a
   expect(result).toBe(2001);
   expect(warnings).toEqual([expect.stringContaining("data follows the zero bytes")]);
 });
+
+test("a binary trailer is no gzip member, even if it has the same first byte", async () => {
+  const file = path.join(directory, "binary-trailer.csv.gz");
+  await writeFile(file, Buffer.concat([first, Buffer.alloc(512), Buffer.from([0x1f, 0x42, 0x07])]));
+  const { result } = await collectWarnings(() => tutti.textFile(file).count());
+  expect(result).toBe(2001);
+});
