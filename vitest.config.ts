@@ -6,6 +6,7 @@ import { scaled } from "./packages/testkit/src/test-scale.ts";
 import { newerNodeTests } from "./scripts/checks/newer-node-tests.ts";
 import { createNoSkipsReporter } from "./scripts/checks/no-skips-reporter.ts";
 import { orderSeed } from "./scripts/checks/order-seed.ts";
+import { ShuffleInProjects } from "./scripts/checks/shuffle-in-projects.ts";
 
 const conditions = ["@tutti/source"];
 const packages = ["stdx", "link", "testkit", "consensus", "coord", "topics", "runtime", "dataset", "connectors"];
@@ -44,7 +45,7 @@ export default defineConfig({
   ssr: { resolve: { conditions } },
   test: {
     pool: "forks",
-    sequence: { shuffle: true, seed: orderSeed() },
+    sequence: { shuffle: true, seed: orderSeed(), sequencer: ShuffleInProjects },
     setupFiles: [fileURLToPath(new URL("scripts/checks/reset-process.ts", import.meta.url))],
     ...(forbidsSkips ? { reporters: [...configDefaults.reporters, createNoSkipsReporter(inapplicable)] } : {}),
     // More than there are cores, because many tests wait for other processes.
