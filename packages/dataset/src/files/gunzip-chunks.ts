@@ -1,5 +1,5 @@
 import { pipeline, Readable, type Transform } from "node:stream";
-import { createGunzip } from "node:zlib";
+import { createGunzip, gunzipSync } from "node:zlib";
 import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import { hideSecrets } from "../base/hide-secrets.ts";
@@ -16,18 +16,26 @@ export async function* gunzipChunks(file: Pick<FileReader, "read">, name: string
 /** The first bytes of a gzip member. */
 const memberStart = [0x1f, 0x8b, 0x08];
 
+/** True if the bytes start with a gzip member that is not known to be empty. They may end anywhere within it. */
+function mayHaveContent(bytes: Buffer): boolean {
+  if (bytes.subarray(0, memberStart.length).some((byte, at) => byte !== memberStart[at])) return false;
+  try {
+    return gunzipSync(bytes, { maxOutputLength: 1 }).length > 0;
+  } catch {
+    return true;
+  }
+}
+
 /**
  * Node.js stops without an error at a zero byte after a member. Throws `unreadable` if the rest of the file, from `offset` on, has another
- * member, and warns of other data.
+ * member with content, and warns of other data.
  */
 export async function checkPadding(rest: AsyncIterable<Buffer>, name: string, offset: number): Promise<void> {
   const remedy = "write or copy it again";
   for await (const chunk of rest) {
     if (chunk.equals(Buffer.alloc(chunk.length))) continue;
     const what = `${hideSecrets(name)}: data follows the zero bytes at offset ${offset}`;
-    const at = chunk.findIndex((byte) => byte !== 0);
-    // The chunk may end within these bytes.
-    if (chunk.subarray(at, at + memberStart.length).every((byte, index) => byte === memberStart[index]))
+    if (mayHaveContent(chunk.subarray(chunk.findIndex((byte) => byte !== 0))))
       throw new DatasetError("unreadable", `cannot read ${what}, so the compressed file is damaged; ${remedy}`);
     warnOnce("TUTTI_UNCLEAR_TABLE", `${what}, and is not read; if it is no trailer, ${remedy}`);
     return;

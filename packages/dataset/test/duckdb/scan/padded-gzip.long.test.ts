@@ -35,9 +35,12 @@ test("other data after zero bytes is ignored with a warning, because it may be a
   expect(warnings).toEqual([expect.stringContaining("data follows the zero bytes")]);
 });
 
-test("a binary trailer is no gzip member, even if it has the same first byte", async () => {
-  const file = path.join(directory, "binary-trailer.csv.gz");
-  await writeFile(file, Buffer.concat([first, Buffer.alloc(512), Buffer.from([0x1f, 0x42, 0x07])]));
+test.each([
+  ["a binary trailer with the first byte of a gzip member", Buffer.from([0x1f, 0x42, 0x07])],
+  ["an empty gzip member", gzipSync("")],
+])("%s loses no rows, so the read continues", async (_, trailer) => {
+  const file = path.join(directory, `trailer-${trailer.length}.csv.gz`);
+  await writeFile(file, Buffer.concat([first, Buffer.alloc(512), trailer]));
   const { result } = await collectWarnings(() => tutti.textFile(file).count());
   expect(result).toBe(2001);
 });
