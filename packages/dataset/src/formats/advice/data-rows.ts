@@ -47,7 +47,7 @@ export function mayOffer(removedCount: number, rowCount: number): boolean {
   return 2 * removedCount <= rowCount;
 }
 
-function namesSummary(cell: string): boolean {
+export function namesSummary(cell: string): boolean {
   return hasTotalWord(cell) || statisticIn(cell) === "clear" || /balance|saldo|solde\b|kontostand/i.test(cell);
 }
 

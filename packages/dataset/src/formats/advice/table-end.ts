@@ -1,6 +1,5 @@
 import { amountOf, decimalOf, hasTotalWord } from "../text/odd-rows.ts";
 import { totalLabel } from "../text/spellings.ts";
-import type { Gap } from "../text/table-edges.ts";
 import { limitTest } from "./data-rows.ts";
 import {
   cellKindOf,
@@ -8,7 +7,6 @@ import {
   hasNames,
   isData,
   isSolid,
-  linesOf,
   namesBalance,
   noteStart,
   shapeOf,
@@ -82,23 +80,6 @@ export function findEnd(lines: readonly Line[], header: Line | undefined, { hasE
     below[0]?.isApart === true &&
     below.every((line) => !isData(line, shape) && line.filled.length <= 2);
   return { totals, notes, other, isSure };
-}
-
-/** Returns the line of the first row after a gap that {@link findEnd} counts as data. So a proposed `until` finds none. */
-export function findLostLine({ header, above, below }: Gap, isWhole: boolean): number | undefined {
-  const lines = linesOf([...above, ...below]);
-  const shape = shapeOf(lines);
-  const { totals } = findEnd(lines, header && linesOf([header])[0], { hasEnd: true, isWhole });
-  const model = above.at(-1) ?? header;
-  const isWord = (cell: string | undefined): boolean => cellKindOf(cell) === "text";
-  const fits = (line: Line): boolean =>
-    line.row.values.length === model?.values.length &&
-    isSolid(line, shape) &&
-    fitOf(line, shape).words === 0 &&
-    !totalLabel.test(line.cells[line.filled[0] ?? 0] ?? "") &&
-    // The shape of a single column has no kinds.
-    (shape.width > 1 || isWord(line.cells[0]) === isWord(model.values[0]));
-  return lines.slice(above.length, totals).find(fits)?.row.line;
 }
 
 function findOtherTable(

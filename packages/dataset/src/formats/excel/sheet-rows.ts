@@ -51,8 +51,7 @@ export async function loadSheet(file: FormatFile, options: ScanNode["options"], 
   const whole = { ...workbook, all, isCertain, firstLine: top[count]?.line ?? 1 };
   const start = count + names.length;
   if (!hasEdgeOptions(options)) return { ...whole, rows: all, start, head: names[0] };
-  const { createGap, createRowFilter, joinedNames, lostLineOf, warnOfLostRows } =
-    await import("../text/table-edges.ts");
+  const { createGap, createRowFilter, joinedNames, lostRowOf, warnOfLostRow } = await import("../text/table-edges.ts");
   const rows = new PackedRows();
   let lastLine = 0;
   const width = Math.max(0, ...top.slice(count, start + 1).map((row) => cellsOf(row).length));
@@ -72,8 +71,8 @@ export async function loadSheet(file: FormatFile, options: ScanNode["options"], 
       filter(row, { isEmpty: row.texts.length > 0 && !row.texts.some(isFilled), isApart: row.line > line + 1 });
       line = row.line;
     }
-  const lostLine = await lostLineOf(gap);
-  if (lostLine !== undefined) warnOfLostRows(file.name, `row ${lostLine}`);
+  const lostRow = await lostRowOf(gap);
+  if (lostRow !== undefined) warnOfLostRow(file.name, lostRow, "row");
   const inData = merged.find((range) => {
     const [first = 0, last = 0] = range.match(/\d+/g)?.map(Number) ?? [];
     return first < lastLine && first > (names.at(-1)?.line ?? Number(skipRows ?? 0)) && last > first;

@@ -7,13 +7,21 @@ import { hasTotalWord, isFilled, skippedLabels, type TableRow } from "./odd-rows
 /** Takes the next row below the header. `isApart`: an empty row that is not passed precedes it. */
 export type RowFilter<Row> = (row: Row, traits: { readonly isEmpty: boolean; readonly isApart: boolean }) => void;
 
-/** The rows around the empty row at which `until` ends a table. */
+/** The rows around the place at which `until` or `skipLastRows` ends a table. */
 export interface Gap {
   /** The last row of the header. undefined: there is none. */
   readonly header: TableRow | undefined;
-  /** The first rows of the table, and the first rows after it. */
+  /** The first rows of the table, and the first rows after the empty row that ends it. */
   readonly above: TableRow[];
   readonly below: TableRow[];
+  /** Returns the rows that `skipLastRows` leaves out, if the table has ended. `above` may have them, too. */
+  lastRows: () => readonly TableRow[];
+}
+
+/** A row that an option has cut off, although it fits the table. */
+export interface LostRow {
+  readonly line: number;
+  readonly option: "until" | "skipLastRows";
 }
 
 /** Number of rows that are kept of each side of a gap. */
@@ -21,7 +29,7 @@ const gapRowsMax = 200;
 const footerRowsMax = 10;
 
 export function createGap(header: TableRow | undefined): Gap {
-  return { header, above: [], below: [] };
+  return { header, above: [], below: [], lastRows: () => [] };
 }
 
 interface FilterOptions<Row> {
@@ -36,8 +44,9 @@ interface FilterOptions<Row> {
 /** Passes on the rows of the table. It holds rows back until enough others have followed them. */
 export function createRowFilter<Row>(
   options: ScanNode["options"],
-  { keep: take, skip, gap: { header, above, below }, tableRowOf }: FilterOptions<Row>,
+  { keep: take, skip, gap, tableRowOf }: FilterOptions<Row>,
 ): RowFilter<Row> {
+  const { header, above, below } = gap;
   const labels = new Set<string | undefined>(skippedLabels(options));
   const keep = (row: Row): void => {
     if (labels.size === 0 || !tableRowOf(row).values.some((text) => labels.has(text?.trim()))) take(row);
@@ -45,8 +54,10 @@ export function createRowFilter<Row>(
   };
   const skippedCount = Number(options["skipLastRows"] ?? 0);
   const held: { readonly row: Row; readonly isEmpty: boolean }[] = [];
+  gap.lastRows = () => held.map(({ row }) => tableRowOf(row));
   let filledCount = 0;
   const pass = (row: Row, isEmpty: boolean): void => {
+    if (!isEmpty && above.length < gapRowsMax) above.push(tableRowOf(row));
     if (skippedCount === 0) return keep(row);
     held.push({ row, isEmpty });
     if (isEmpty || ++filledCount <= skippedCount) return;
@@ -67,7 +78,6 @@ export function createRowFilter<Row>(
     if (hasEnded) return void (below.length < gapRowsMax && below.push(tableRowOf(row)));
     if (mayBeFooter && footer.length < footerRowsMax && isFooter(tableRowOf(row), header)) return void footer.push(row);
     mayBeFooter = false;
-    if (above.length < gapRowsMax) above.push(tableRowOf(row));
     if (footer.length > 0) for (const title of footer.splice(0)) pass(title, false);
     pass(row, false);
   };
@@ -82,20 +92,32 @@ function isFooter({ values }: TableRow, header: TableRow | undefined): boolean {
   return isSentence || hasTotalWord(label) || /saldo|\bsolde\b|\bbalance\b|kontostand/i.test(label);
 }
 
-/** Returns the line of the first row after the gap that fits the table. undefined: there is none. */
-export async function lostLineOf(gap: Gap): Promise<number | undefined> {
+/** Returns the first row that is cut off, although it fits the table. undefined: there is none. */
+export async function lostRowOf(gap: Gap): Promise<LostRow | undefined> {
   const { header, above, below } = gap;
   const countOf = ({ values }: TableRow): number => values.filter(isFilled).length;
   const countMin = Math.min(3, ...(above.length === 0 && header !== undefined ? [header] : above).map(countOf));
-  // Usual notes do not load the advice.
-  if (below.every((row) => countOf(row) < countMin || isFooter(row, header))) return undefined;
-  return (await import("../advice/table-end.ts")).findLostLine(gap, above.length < gapRowsMax);
+  // Usual notes and totals do not load the advice.
+  const hasOnlyNotes = below.every((row) => countOf(row) < countMin || isFooter(row, header));
+  const skipsOnlyNotes = gap.lastRows().every((row) => countOf(row) < 2 || row.values.some(hasTotalWord));
+  if (hasOnlyNotes && skipsOnlyNotes) return undefined;
+  const { findLineAfterGap, findSkippedLine } = await import("../advice/lost-rows.ts");
+  const isWhole = above.length < gapRowsMax;
+  const skipped = findSkippedLine(gap, isWhole);
+  if (skipped !== undefined) return { line: skipped, option: "skipLastRows" };
+  const line = hasOnlyNotes ? undefined : findLineAfterGap(gap, isWhole);
+  return line === undefined ? undefined : { line, option: "until" };
 }
 
-export function warnOfLostRows(place: string, row: string): void {
-  const what = `until: "emptyRow" ends the table at an empty row, but ${row} fits its columns, and is not read`;
-  const remedy = "to read it, replace until by skipEmptyRows: true, and leave out a footer with skipLastRows";
-  warnOnce("TUTTI_UNCLEAR_TABLE", hideSecrets(`${place}: ${what}; ${remedy}`));
+/** `unit`: what the file calls its rows. */
+export function warnOfLostRow(place: string, { line, option }: LostRow, unit: "line" | "row"): void {
+  const text =
+    option === "until"
+      ? `until: "emptyRow" ends the table at an empty row, but ${unit} ${line} fits its columns, and is not read; ` +
+        "to read it, replace until by skipEmptyRows: true, and leave out a footer with skipLastRows"
+      : `skipLastRows leaves out ${unit} ${line}, which looks like data, so the file may be incomplete; ` +
+        "if its footer varies, or to leave out data, use skipRowsWith or a filter instead";
+  warnOnce("TUTTI_UNCLEAR_TABLE", hideSecrets(`${place}: ${text}`));
 }
 
 /** Joins the rows of a header. The name of a group also stands for the empty cells to its right, as long as names follow below them. */

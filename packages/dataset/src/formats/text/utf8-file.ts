@@ -7,6 +7,7 @@ import { extractRows } from "../json/extract-rows.ts";
 import type { CsvCut } from "../csv/cut-csv.ts";
 import { createRowQuoter, type JsonRows } from "../json/quote-numbers.ts";
 import { repairRecords, rewriteRecords, type RecordRepair } from "./repair-records.ts";
+import type { LostRow } from "./table-edges.ts";
 import { createDecoder } from "./text-encoding.ts";
 
 type Quoting = Pick<CsvSyntax, "separator" | "quote" | "escape">;
@@ -35,8 +36,8 @@ export interface Damage {
   readonly firstLine: number;
   /** Number of line ends in their quoted values. */
   readonly lineEnds: number;
-  /** The first line that `until` has cut off, although it fits the table. undefined: there is none. */
-  readonly lostLine?: number | undefined;
+  /** undefined: the cut has lost no row that fits the table. */
+  readonly lostRow?: LostRow | undefined;
 }
 
 /** Writes a text file again in UTF-8, decompressed and without a byte-order mark. Its lines keep their numbers. */
@@ -80,7 +81,7 @@ export async function writeUtf8(
   } finally {
     await writer.close();
   }
-  return { ...damage, lostLine: gap && (await edges?.lostLineOf(gap)) };
+  return { ...damage, lostRow: gap && (await edges?.lostRowOf(gap)) };
 }
 
 export async function* inUtf8(chunks: AsyncIterable<Buffer>, encoding: string): AsyncGenerator<Buffer> {

@@ -117,7 +117,7 @@ export async function lookAtCsv(file: ScanFile, options: LookOptions): Promise<C
     );
     return {
       ...file,
-      ...(needsCopy && withGapWarning(await copies.copyOf(file, rewriting), file)),
+      ...(needsCopy && withLostRowWarning(await copies.copyOf(file, rewriting), file)),
       isRepaired,
       form: { ...form, rows: kept },
       parsed: kept.filter(({ plain }) => plain === undefined),
@@ -136,16 +136,15 @@ export async function lookAtCsv(file: ScanFile, options: LookOptions): Promise<C
 }
 
 /** Queries share a copy, and each of them warns. */
-function withGapWarning({ source, prepare }: FileCopy, { path }: ScanFile): FileCopy {
+function withLostRowWarning({ source, prepare }: FileCopy, { path }: ScanFile): FileCopy {
   return {
     source,
     async prepare(options) {
       const damage = await prepare(options);
-      if (damage?.lostLine !== undefined)
-        (await import("../../../formats/text/table-edges.ts")).warnOfLostRows(
-          plainName(path),
-          `line ${damage.lostLine}`,
-        );
+      if (damage?.lostRow !== undefined) {
+        const { warnOfLostRow } = await import("../../../formats/text/table-edges.ts");
+        warnOfLostRow(plainName(path), damage.lostRow, "line");
+      }
       return damage;
     },
   };
