@@ -106,10 +106,11 @@ export async function checkLogins(
       await rejects(tutti.read.parquet(file).collect());
       await rejects(read({ vendedCredentials: false }), /vendedCredentials: true/);
     });
-    await check("a process with a login borrows one only if it asks", async () => {
+    await check("a process with a login borrows one only if it asks, or if the store denies its own", async () => {
       setEnvironment({ AWS_ACCESS_KEY_ID: "other", AWS_SECRET_ACCESS_KEY: "other", AWS_ENDPOINT_URL: s3.address });
       gateway.lend = () => lent();
-      await rejects(read(), /403/);
+      deepStrictEqual(await read(), ids);
+      await rejects(read({ vendedCredentials: false }), /403/);
       deepStrictEqual(await read({ vendedCredentials: true }), ids);
       deepStrictEqual(await read({ headers: { "X-Iceberg-Access-Delegation": "vended-credentials" } }), ids);
       setEnvironment(s3.environment);
