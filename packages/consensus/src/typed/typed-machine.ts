@@ -212,7 +212,7 @@ export class TypedMachine {
     if (initialChecksum !== undefined && initialChecksum !== this.initialChecksum) {
       const problem = "the initial state of this replica differs from the one with which the log begins";
       const remedy =
-        "restore it, and close each replica once; then raise codeVersion, and let migrateState make the change";
+        "start with the earlier initial state, and call takeSnapshot on each replica; then let migrateState of a higher codeVersion make the change";
       if (version === this.version || initial === undefined) throw failure(`${problem}; ${remedy}`);
       this.#state = unflatten(initial as Token[]);
     }
