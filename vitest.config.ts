@@ -70,7 +70,16 @@ export default defineConfig({
           isolate: target !== undefined,
         },
       })),
-      { extends: true as const, test: { name: "scripts", root: "scripts", include: ["test/*.test.ts"] } },
+      {
+        extends: true as const,
+        test: {
+          name: "scripts",
+          dir: "scripts",
+          include: ["test/*.test.ts"],
+          exclude: otherNodes.map((file) => file.replace("scripts/", "")),
+          isolate: false,
+        },
+      },
       { extends: true as const, test: { name: "tidy", root: "tidy", include: ["*.test.ts"] } },
       { extends: true as const, test: { name: "long", include: [long], isolate: false } },
       { extends: true as const, test: { name: "isolated", include: [isolated] } },

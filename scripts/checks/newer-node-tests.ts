@@ -11,4 +11,5 @@ export const newerNodeTests: readonly string[] = [
   "packages/topics/test/options.test.ts",
   "packages/topics/test/stored/0.1.3.test.ts",
   "packages/runtime/test/shipping/closure/capture.test.ts",
+  "scripts/test/timeouts.test.ts",
 ];
