@@ -17,6 +17,11 @@ const isolated = "packages/*/test/**/*.isolated.test.ts";
 const plants = "packages/*/test/**/*.plants.test.ts";
 /** Ends a test that hangs. A slow or busy machine never reaches it. */
 const hangMs = scaled(600_000, 1_800_000);
+/** Node.js loads the quick tests itself, and shares its compile cache with their processes. The long tests cover functions that Vite has transformed. */
+const withoutVite = {
+  experimental: { viteModuleRunner: false, nodeLoader: false },
+  execArgv: conditions.map((name) => `--conditions=${name}`),
+};
 
 /** The kind of coordination server that `npm run test:interop -- zookeeper` tests. */
 const target = env["TUTTI_TARGET"];
@@ -58,7 +63,6 @@ export default defineConfig({
         extends: true as const,
         test: {
           name,
-          // With `root`, each project would transform the packages that it imports again.
           dir: `packages/${name}`,
           include: ["test/**/*.test.ts"],
           exclude: [
@@ -68,6 +72,7 @@ export default defineConfig({
           ],
           // Shared processes save a third of the time. Servers of others are started once for each process, and end with its file.
           isolate: target !== undefined,
+          ...withoutVite,
         },
       })),
       {
@@ -78,6 +83,7 @@ export default defineConfig({
           include: ["test/*.test.ts"],
           exclude: otherNodes.map((file) => file.replace("scripts/", "")),
           isolate: false,
+          ...withoutVite,
         },
       },
       { extends: true as const, test: { name: "tidy", root: "tidy", include: ["*.test.ts"] } },

@@ -1,6 +1,7 @@
 // Vitest runs this before each test file. Tests share processes, and must not depend on their order.
+import { flushCompileCache } from "node:module";
 import { forgetWarnings } from "@tutti/stdx";
-import { beforeEach, vi } from "vitest";
+import { beforeAll, beforeEach, vi } from "vitest";
 
 function reset(): void {
   forgetWarnings();
@@ -11,6 +12,9 @@ function reset(): void {
 
 reset();
 vi.unstubAllEnvs();
+
+// Node.js writes this cache at its exit, which is too late for the processes and threads of the tests.
+beforeAll(() => flushCompileCache());
 
 beforeEach(async () => {
   // A warning comes only once, and Node.js delivers it in the next tick.

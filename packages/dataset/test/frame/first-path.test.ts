@@ -89,7 +89,7 @@ test("a misspelled column is refused before the query runs, with a suggestion an
   const unknown = tutti.read.parquet(path.join(directory, "flights"));
   const wrong = unknown.filter(col("dely").gt(3)).limit(1);
   await expect(wrong.schema()).rejects.toThrow(
-    /\[unknown-column\] column "dely" not found.*did you mean "delay"\?.*first-path\.test\.ts:\d+/,
+    /\[unknown-column\] column "dely" not found.*did you mean "delay"\?.*first-path\.test\.ts[^:]*:\d+/,
   );
   expect(() => flights.select(col("dely"))).toThrow(/did you mean "delay"\?.*first-path\.test\.ts/);
 });

@@ -86,7 +86,7 @@ describe("a snapshot", () => {
 
   test("names the modules that it needs", () => {
     const { modules } = captureClosures([() => double(1)]);
-    const importer = new URL("capture.test.ts", import.meta.url).href;
+    const importer = import.meta.url;
     expect(modules).toEqual([
       { specifier: expect.stringMatching(/imported\.ts$/) as string, importer, load: "import" },
     ]);

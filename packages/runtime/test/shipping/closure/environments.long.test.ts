@@ -1,5 +1,5 @@
 import { execFile } from "node:child_process";
-import { mkdtemp, readFile, rm } from "node:fs/promises";
+import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -114,19 +114,22 @@ interface PoolReport {
   readonly numFailedTests: number;
 }
 
-describe("in the other pools of vitest", () => {
+describe("under Vite, in the pools of vitest", () => {
   const vitest = join(createRequire(import.meta.url).resolve("vitest/package.json"), "..", "vitest.mjs");
   const root = fileURLToPath(new URL("../../../../..", import.meta.url));
-  const pools = ["threads", "vmThreads", "vmForks"] as const;
+  const pools = ["forks", ...scaledSample(["threads", "vmThreads", "vmForks"], { stride: 3, offset: 1 })];
+  // The repository's own configuration loads the table without Vite.
+  const resolve = { conditions: ["@tutti/source"] };
+  const config = { resolve, ssr: { resolve }, test: { dir: import.meta.dirname, testTimeout: 600_000 } };
 
-  test.each(scaledSample(pools, { stride: 3, offset: 1 }))("%s: the table holds", async (pool) => {
+  test.each(pools)("%s: the table holds", async (pool) => {
     const folder = await mkdtemp(join(tmpdir(), "tutti-pools-"));
     const outputFile = join(folder, "report.json");
-    const args = ["run", "--project", "runtime", "--pool", pool, "--reporter", "json", "--outputFile", outputFile];
+    const configFile = join(folder, "vitest.config.mjs");
+    await writeFile(configFile, `export default ${JSON.stringify(config)};`);
+    const args = ["run", "--config", configFile, "--pool", pool, "--reporter", "json", "--outputFile", outputFile];
     // Ignores the exit code. The report contains the failures.
-    await run(process.execPath, [vitest, ...args, "test/shipping/closure/cases.test.ts"], { cwd: root }).catch(
-      () => undefined,
-    );
+    await run(process.execPath, [vitest, ...args, "cases.test.ts"], { cwd: root }).catch(() => undefined);
     const report = JSON.parse(await readFile(outputFile, "utf8")) as PoolReport;
     await rm(folder, { recursive: true });
     expect(report).toMatchObject({ numFailedTests: 0, numPassedTests: closureCases.length + 1 });
