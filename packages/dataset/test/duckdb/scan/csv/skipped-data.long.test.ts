@@ -40,3 +40,9 @@ test("skipLastRows warns of data in a sheet", async () => {
   const workbook = await tutti.read.csv(Buffer.from(statement(4))).write.toBuffer("excel");
   await expect(tutti.read.excel(workbook, options).count()).rejects.toThrow("leaves out row 5");
 });
+
+test("skipRowsWith, which the warning advises, reads all rows with and without totals", async () => {
+  await expect(tutti.read.csv(Buffer.from(statement(4)), options).count()).rejects.toThrow("use skipRowsWith");
+  for (const end of ["", "Total,,-12\n"])
+    expect(await tutti.read.csv(Buffer.from(statement(4) + end), { skipRowsWith: "Total" }).count()).toBe(4);
+});
