@@ -22,6 +22,8 @@ const withoutVite = {
   experimental: { viteModuleRunner: false, nodeLoader: false },
   execArgv: conditions.map((name) => `--conditions=${name}`),
 };
+/** Tests have `using` declarations, which Node.js parses from version 24 on. */
+const quickLoader = isNodeBefore("24.0.0") ? {} : withoutVite;
 
 /** The kind of coordination server that `npm run test:interop -- zookeeper` tests. */
 const target = env["TUTTI_TARGET"];
@@ -36,7 +38,7 @@ const interop = {
 const otherTargets = Object.entries(interop).flatMap(([name, applies]) =>
   applies ? [] : [`test/interop/${name}.test.ts`],
 );
-const otherNodes = versions.node.localeCompare("22.22.0", "en", { numeric: true }) < 0 ? newerNodeTests : [];
+const otherNodes = isNodeBefore("22.22.0") ? newerNodeTests : [];
 /** Apache ZooKeeper 3.5 has no multiRead. */
 const inapplicable = target === "apache old" ? ["each read of a multiRead has its own result or error"] : [];
 /** Other systems skip the tests that need Linux. */
@@ -44,6 +46,10 @@ const forbidsSkips = Boolean(env["CI"]) && platform === "linux";
 
 // Processes and threads that tests start load the sources from here, in half the time.
 env["NODE_COMPILE_CACHE"] ??= fileURLToPath(new URL("node_modules/.cache/compiled", import.meta.url));
+
+function isNodeBefore(version: string): boolean {
+  return versions.node.localeCompare(version, "en", { numeric: true }) < 0;
+}
 
 export default defineConfig({
   resolve: { conditions },
@@ -72,7 +78,7 @@ export default defineConfig({
           ],
           // Shared processes save a third of the time. Servers of others are started once for each process, and end with its file.
           isolate: target !== undefined,
-          ...withoutVite,
+          ...quickLoader,
         },
       })),
       {
@@ -83,7 +89,7 @@ export default defineConfig({
           include: ["test/*.test.ts"],
           exclude: otherNodes.map((file) => file.replace("scripts/", "")),
           isolate: false,
-          ...withoutVite,
+          ...quickLoader,
         },
       },
       { extends: true as const, test: { name: "tidy", root: "tidy", include: ["*.test.ts"] } },
