@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { isDeepStrictEqual, promisify } from "node:util";
+import { inspect, isDeepStrictEqual, promisify } from "node:util";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { captureClosures } from "../../../src/shipping/closure/capture.ts";
@@ -87,11 +87,15 @@ test("any plain value arrives unchanged", async () => {
     withSparseArray: true,
     withTypedArray: true,
   });
+  const textOf = (value: unknown): string => inspect(value, { depth: null, maxArrayLength: null });
   await fc.assert(
     fc.asyncProperty(anything, async (value) => {
       const [read] = await reviveClosures(captureClosures([() => value]).bytes);
-      return isDeepStrictEqual((read as () => unknown)(), value);
+      const arrived = (read as () => unknown)();
+      // For Node.js 22, two invalid dates are not equal.
+      if (textOf(value).includes("Invalid Date")) return textOf(arrived) === textOf(value);
+      return isDeepStrictEqual(arrived, value);
     }),
-    { numRuns: 200 },
+    { seed: 1, numRuns: 200, examples: [[new Date(Number.NaN)]] },
   );
 });
