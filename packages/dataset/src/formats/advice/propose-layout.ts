@@ -131,11 +131,14 @@ function strayFindings(
   return {
     remarks,
     lines: sure.flatMap(({ lines }) => lines),
-    findings: sure.map(({ kind, what, labels = [] }) => ({
+    findings: sure.map(({ kind, what, labels, lines: [first] }) => ({
       // Another warning reports such a label.
-      kind: labels.every((label) => totalLabel.test(label)) && kind === "total" ? "labeledTotals" : "strays",
+      kind: labels?.every((label) => totalLabel.test(label)) === true && kind === "total" ? "labeledTotals" : "strays",
       what,
-      options: { skipRowsWith },
+      options:
+        labels === undefined
+          ? { skipLastRows: (rest.skipLastRows ?? 0) + all.length - all.indexOf(first as Line) }
+          : { skipRowsWith },
       isSure: false,
     })),
   };

@@ -81,7 +81,20 @@ export function findStrays(table: Table): readonly Strays[] {
     const verb = certainty === "possible" ? "may be" : own.length === 1 ? "looks like" : "look like";
     const what =
       own.length === 1 ? `the row ${label} ${verb} ${one}` : `${own.length} rows such as ${label} ${verb} ${several}`;
-    found.push({ kind, lines: own, what, labels, certainty: certainty === "sure" && !labels ? "likely" : certainty });
+    const hasOption = labels !== undefined || (kind === "total" && own.length === 1 && precedesSureEnd(first));
+    found.push({
+      kind,
+      lines: own,
+      what,
+      labels,
+      certainty: certainty === "sure" && !hasOption ? "likely" : certainty,
+    });
+  };
+  /** True if the table ends with certain strays directly after a row. Then `skipLastRows` reaches that row, which needs no label. */
+  const precedesSureEnd = (line: Line): boolean => {
+    const sure = new Set(found.flatMap((one) => (one.certainty === "sure" ? one.lines : [])));
+    const below = lines.slice(lines.indexOf(line) + 1);
+    return table.skipLastRows !== undefined && below.length > 0 && below.every((one) => sure.has(one));
   };
   for (const rule of rulesForWords(rest, heads, shape)) take(rule);
   const sums = rulesForSums(rest, shape, { isWhole, shared });
