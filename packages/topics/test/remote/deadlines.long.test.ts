@@ -121,7 +121,8 @@ linked("a repeated deletion spares a new topic with the same name", 60_000, asyn
   expect(await topics.fetchTopics()).toHaveLength(1);
 });
 
-test.concurrent(
+// It runs alone, because its large record can keep the process busy for longer than the limits of the other tests.
+test(
   "readers that stall lose their connections when the memory for fetches is used up",
   { timeout: 45_000 },
   async () => {
