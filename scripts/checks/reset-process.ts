@@ -1,7 +1,9 @@
 // Vitest runs this before each test file. Tests share processes, and must not depend on their order.
 import { flushCompileCache } from "node:module";
 import { forgetWarnings } from "@tutti/stdx";
+import fc from "fast-check";
 import { beforeAll, beforeEach, vi } from "vitest";
+import { scaledSeeds } from "../../packages/testkit/src/test-scale.ts";
 
 function reset(): void {
   forgetWarnings();
@@ -12,6 +14,9 @@ function reset(): void {
 
 reset();
 vi.unstubAllEnvs();
+// Otherwise fast-check picks a random seed for a property that names none.
+const [seed = 1] = scaledSeeds(1);
+fc.configureGlobal({ seed });
 
 // Node.js writes this cache at its exit, which is too late for the processes and threads of the tests.
 beforeAll(() => flushCompileCache());
