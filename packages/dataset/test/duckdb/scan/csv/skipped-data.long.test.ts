@@ -36,6 +36,47 @@ test.each(["Total,,-12", ",,-12", "2026-12-31,Total,-99", "2026-12-31,Closing ba
   },
 );
 
+/** Returns a table without dates and codes, and the numbers of its totals. */
+function stock(count: number): { readonly text: string; readonly totals: string } {
+  const rows = Array.from({ length: count }, (_, at) => [
+    `Part ${at + 1}`,
+    3 + ((at * 7) % 40),
+    150 + ((at * 91) % 700),
+  ]);
+  const totals = [1, 2].map((column) => rows.reduce((sum, row) => sum + Number(row[column]), 0));
+  return { text: `part,units,value\n${rows.join("\n")}\n`, totals: totals.join() };
+}
+
+test.each([4, 199, 200, 30_000])(
+  "skipLastRows warns of the last of %i rows without a date or a code",
+  async (count) => {
+    const frame = tutti.read.csv(Buffer.from(stock(count).text), options);
+    await expect(frame.count()).rejects.toThrow(`skipLastRows leaves out line ${count + 1}, which looks like data`);
+  },
+);
+
+test.each([2, 4, 198, 199, 200, 30_000])(
+  "skipLastRows is quiet about any label of the totals of %i rows",
+  async (count) => {
+    const { text, totals } = stock(count);
+    for (const label of ["All parts", "Warehouse", ""])
+      expect(await tutti.read.csv(Buffer.from(`${text}${label},${totals}\n`), options).count()).toBe(count);
+  },
+);
+
+test.each(["Average,13.5,286.5", "\nChecked,4,2", "Source: stock list,4,2", "Rows,4,"])(
+  "skipLastRows leaves out %j below rows without a date or a code, and does not warn",
+  async (end) => {
+    expect(await tutti.read.csv(Buffer.from(`${stock(4).text}${end}\n`), options).count()).toBe(4);
+  },
+);
+
+test("skipLastRows warns of a row of strings, but not of the note below it", async () => {
+  const text = "name,team\nAda,red\nBo,blue\nCy,red\nDi,blue\n";
+  await expect(tutti.read.csv(Buffer.from(text), options).count()).rejects.toThrow("leaves out line 5");
+  expect(await tutti.read.csv(Buffer.from(`${text}4 members\n`), options).count()).toBe(4);
+});
+
 test("skipLastRows warns of data in a sheet", async () => {
   const workbook = await tutti.read.csv(Buffer.from(statement(4))).write.toBuffer("excel");
   await expect(tutti.read.excel(workbook, options).count()).rejects.toThrow("leaves out row 5");
