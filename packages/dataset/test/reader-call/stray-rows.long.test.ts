@@ -16,6 +16,10 @@ async function save(lines: readonly string[], ending: string = "csv"): Promise<s
   return file;
 }
 
+function saveCopies(lines: readonly string[], count: number): Promise<string[]> {
+  return Promise.all(Array.from({ length: count }, () => save(lines)));
+}
+
 async function saveSheet(lines: readonly string[]): Promise<string> {
   const file = path.join(directory, `${(fileCount += 1)}.xlsx`);
   const text = t.string.nullable();
@@ -123,14 +127,23 @@ test("a doubtful row in one file does not hide the total of the next file", asyn
   expect(warnings).toEqual([expect.stringContaining('"Austria"')]);
 });
 
-test("only the first eight files of a read are searched for rows inside the table", async () => {
-  const warningCountAt = async (position: number): Promise<number> => {
-    const files: string[] = [];
-    for (let at = 0; at <= position; at += 1)
-      files.push(await save([head, ...(at === position ? ["Austria,4369,4609"] : []), ...towns]));
+test.each([
+  ["a total in its first row", ["Austria,4369,4609", ...towns], "Austria"],
+  ["averages in its last row", [...towns, "Average,873.8,921.8"], "Average"],
+])("the 40th file of a read warns of %s", async (_, lines, label) => {
+  const files = await saveCopies([head, ...towns], 39);
+  files.push(await save([head, ...lines]));
+  const { warnings } = await collectWarnings(() => tutti.read.csv(files).count());
+  expect(warnings).toEqual([expect.stringContaining(`"${label}"`)]);
+});
+
+test("a read searches only the first eight files that may have such rows", async () => {
+  const warningCountAfter = async (count: number): Promise<number> => {
+    const files = await saveCopies([head, ...towns, "Max,5,6"], count);
+    files.push(await save([head, "Austria,4369,4609", ...towns]));
     return (await collectWarnings(() => tutti.read.csv(files).count())).warnings.length;
   };
-  expect([await warningCountAt(7), await warningCountAt(8)]).toEqual([1, 0]);
+  expect([await warningCountAfter(7), await warningCountAfter(8)]).toEqual([1, 0]);
 });
 
 test("a short line below the header does not make the printed call permissive", async () => {

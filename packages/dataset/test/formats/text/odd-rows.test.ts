@@ -5,7 +5,7 @@ const names = ["metric", "host", "zone", "value"];
 const data = ["max,a,east,-10", "p50,b,east,20", "p90,c,east,30", "p99,d,east,45"];
 
 test.each(["max,e,east,7", ",e,east,7", "p50,e,east,21.25"])(
-  "the last row %s starts the slow search for statistics only in the first files of a read",
+  "the last row %s is only a weak sign of statistics",
   (last) => {
     const rows = [...data, last].map((text, at) => ({ line: at + 2, values: text.split(",") }));
     expect(mayHaveOddRows(names, rows, { hasEnd: true })).toBe(true);

@@ -7,7 +7,7 @@ import type { CsvRecord } from "../../../formats/csv/csv-records.ts";
 import { quotesNullValue } from "../../../formats/csv/quotes-null-value.ts";
 import { formOfSample, hintsOf, isForm, isIntact } from "../../../formats/csv/csv-sample.ts";
 import type { CsvForm, CsvHints } from "../../../formats/csv/sniff-csv.ts";
-import { layoutHint, type TableLayout } from "../../../formats/text/odd-rows.ts";
+import { layoutHint } from "../../../formats/text/odd-rows.ts";
 import type { RecordRepair } from "../../../formats/text/repair-records.ts";
 import { readSample } from "../../../formats/text/text-sample.ts";
 import { textFormatOf } from "../../../plan/codecs/text-format.ts";
@@ -17,7 +17,7 @@ import { adviceRows } from "../needs-advice.ts";
 import { readError } from "../read-error.ts";
 import type { ScanFile } from "../scan-format.ts";
 import type { FileCopy, TextCopies } from "../text-copies.ts";
-import { layoutOfCsv } from "./csv-layout.ts";
+import { layoutOfCsv, type CsvLayout } from "./csv-layout.ts";
 import { isTolerant } from "../text-reading.ts";
 
 /** Number of bytes at the beginning of the first file from which types are guessed. */
@@ -25,7 +25,7 @@ const sampleBytes = 512 * 1024;
 /** The same for each other file. */
 const otherSampleBytes = 64 * 1024;
 
-export interface CsvFile extends ScanFile {
+export interface CsvFile extends ScanFile, CsvLayout {
   readonly form: CsvForm;
   /** The rows of the form that are not plain. They alone decide the types. */
   readonly parsed: readonly CsvRecord[];
@@ -41,8 +41,6 @@ export interface CsvFile extends ScanFile {
   readonly mayHaveCommas: boolean;
   /** The columns in which a value of the sample starts or ends with other white space than spaces. */
   readonly padded: ReadonlySet<string | undefined>;
-  /** The options that find its table. undefined: the present ones do. */
-  readonly layout: TableLayout | undefined;
   /** Maximum length of a line. */
   readonly lineBytesMax: number | undefined;
 }
@@ -51,14 +49,13 @@ interface LookOptions {
   readonly scan: ScanNode;
   readonly copies: TextCopies;
   readonly signal: AbortSignal | undefined;
-  /** The position of the file in its scan. */
-  readonly position: number;
+  /** True for the first file of a scan. */
+  readonly isFirst: boolean;
 }
 
 /** Returns the form of a file. undefined: it is empty. */
 export async function lookAtCsv(file: ScanFile, options: LookOptions): Promise<CsvFile | undefined> {
-  const { scan, copies, signal, position } = options;
-  const isFirst = position === 0;
+  const { scan, copies, signal, isFirst } = options;
   for (let bytesMax = isFirst ? sampleBytes : otherSampleBytes; ; bytesMax *= 16) {
     const sample = await readSample(file, {
       bytesMax,
@@ -73,7 +70,7 @@ export async function lookAtCsv(file: ScanFile, options: LookOptions): Promise<C
     // The first row is longer than the sample.
     if (rowCount === 0 && !sample.reachesEnd) continue;
     if (form === undefined) return undefined;
-    const layout = await layoutOfCsv(file, { scan, sample, hints, form, position });
+    const { layout, search } = await layoutOfCsv(file, { scan, sample, hints, form, isFirst });
     const isRejected =
       !isForm(form) ||
       (!isTolerant(scan) &&
@@ -122,6 +119,7 @@ export async function lookAtCsv(file: ScanFile, options: LookOptions): Promise<C
       form: { ...form, rows: kept },
       parsed: kept.filter(({ plain }) => plain === undefined),
       layout,
+      search,
       bareNulls,
       padded: paddedColumns(sample.text, form),
       reachesEnd: sample.reachesEnd,

@@ -12,33 +12,38 @@ interface Looked {
   readonly sample: TextSample;
   readonly hints: CsvHints;
   readonly form: CsvForm | CsvFault;
-  /** The position of the file in its scan. */
-  readonly position: number;
+  /** True for the first file of a scan. */
+  readonly isFirst: boolean;
 }
 
-/** Number of first files in which odd rows inside the table count. The search that they start takes ten times as long as a small file. */
-const searchedFilesMax = 8;
+export interface CsvLayout {
+  /** The options that find the table of a file. undefined: the present ones do. */
+  readonly layout: TableLayout | undefined;
+  /** Set if only weak signs, which clean files have too, suggest statistics or odd rows inside the table. It searches for them. */
+  readonly search?: (() => Promise<TableLayout | undefined>) | undefined;
+}
 
-/** Returns the options that find the table of a file. undefined: the present ones do. A plain table does not load the advice. */
-export async function layoutOfCsv(
-  file: ScanFile,
-  { scan, sample, hints, form, position }: Looked,
-): Promise<TableLayout | undefined> {
+/** A plain table does not load the advice. */
+export async function layoutOfCsv(file: ScanFile, { scan, sample, hints, form, isFirst }: Looked): Promise<CsvLayout> {
   const { readsAsSpark, isSalvaged, until } = scan.options;
-  if (readsAsSpark === true || isSalvaged === true) return undefined;
-  const tail =
-    position === 0 && !sample.reachesEnd && until === undefined ? await tailOf(file, sample.encoding) : undefined;
+  if (readsAsSpark === true || isSalvaged === true) return { layout: undefined };
+  const tail = isFirst && !sample.reachesEnd && until === undefined ? await tailOf(file, sample.encoding) : undefined;
+  const sampled = { ...sample, tail };
+  const search = async (): Promise<TableLayout | undefined> => {
+    const layout = await (await import("../../../formats/advice/propose-csv.ts")).proposeCsv(sampled, scan);
+    return layout && { ...layout, place: plainName(file.path) };
+  };
   // `until` may have ended the table among its titles.
-  const mayBeTitles = until !== undefined && isForm(form) && form.names.length === 1;
-  if (isForm(form) && !mayBeTitles && !mayBeOdd(form, { ...sample, tail }, { hints, position })) return undefined;
-  const layout = await (await import("../../../formats/advice/propose-csv.ts")).proposeCsv({ ...sample, tail }, scan);
-  return layout && { ...layout, place: plainName(file.path) };
+  if (!isForm(form) || (until !== undefined && form.names.length === 1)) return { layout: await search() };
+  if (!mayBeOdd(form, sampled, { hints, looksInside: true })) return { layout: undefined };
+  const isLikely = mayBeOdd(form, sampled, { hints, looksInside: false });
+  return isLikely ? { layout: await search() } : { layout: undefined, search };
 }
 
 function mayBeOdd(
   { names, rows, separator }: CsvForm,
   { text, reachesEnd, tail }: TextSample & { readonly tail: string | undefined },
-  { hints, position }: Pick<Looked, "hints" | "position">,
+  { hints, looksInside }: { readonly hints: CsvHints; readonly looksInside: boolean },
 ): boolean {
   if (names.length === 1)
     return hints.separator === undefined && rows.slice(0, 60).some(({ values }) => /[;\t]/.test(values[0] ?? ""));
@@ -47,7 +52,7 @@ function mayBeOdd(
   if (hints.hasHeader && top.trim() !== "" && text.includes(`\n${top}`)) return true;
   // The reader has named the columns that the header leaves empty.
   const header = hints.hasHeader ? names.map((name) => name?.replace(/^column\d+$/, "")) : names;
-  const search = { hasEnd: reachesEnd, looksInside: position < searchedFilesMax };
+  const search = { hasEnd: reachesEnd, looksInside };
   if (mayHaveOddRows(header, rows, search) || rows.some(({ isMisquoted }) => isMisquoted)) return true;
   return (
     tail !== undefined &&

@@ -33,6 +33,8 @@ import { isTolerant } from "../text-reading.ts";
 
 /** Number of files that are opened at once. */
 const filesAtOnce = 32;
+/** Number of files of a read in which weak signs start a search, which takes ten times as long as reading a small file. */
+const searchesMax = 8;
 
 /** The characters that inference ignores around a value. Trimming them is slow, so other columns lose only spaces. */
 const whiteSpace =
@@ -44,14 +46,7 @@ export async function findCsv(
   files: readonly ScanFile[],
   { copies, signal, partitions: known }: ScanTools,
 ): Promise<FoundFormat> {
-  const looked: CsvFile[] = [];
-  for (let first = 0; first < files.length; first += filesAtOnce) {
-    const some = files.slice(first, first + filesAtOnce);
-    const forms = await Promise.all(
-      some.map((file, index) => lookAtCsv(file, { scan, copies, signal, position: first + index })),
-    );
-    looked.push(...forms.filter((file) => file !== undefined));
-  }
+  const looked = await lookAtFiles(scan, files, { copies, signal });
   if (looked.length === 0) return noRows(scan, files);
   const partitions = known ?? partitionColumns(looked, scan);
   const names = namesOf(looked, partitions);
@@ -123,6 +118,27 @@ export async function findCsv(
     columns: withPartitions(columns, partitions),
     ...csvChecks(looked, { scan, names, partitions }, copies),
   };
+}
+
+/** Returns the forms of the files that are not empty. */
+async function lookAtFiles(
+  scan: ScanNode,
+  files: readonly ScanFile[],
+  { copies, signal }: Pick<ScanTools, "copies" | "signal">,
+): Promise<readonly CsvFile[]> {
+  const looked: CsvFile[] = [];
+  let searchCount = 0;
+  for (let first = 0; first < files.length; first += filesAtOnce) {
+    const some = files.slice(first, first + filesAtOnce);
+    const forms = await Promise.all(
+      some.map((file, index) => lookAtCsv(file, { scan, copies, signal, isFirst: first + index === 0 })),
+    );
+    for (const { search, ...file } of forms.filter((form) => form !== undefined)) {
+      const isSearched = search !== undefined && searchCount++ < searchesMax;
+      looked.push(isSearched ? { ...file, layout: await search() } : file);
+    }
+  }
+  return looked;
 }
 
 /** `skipLastRows` applies to each file, so it would take data from a file that ends in another way. */
