@@ -1,31 +1,31 @@
 // Finds the data that `until` and `skipLastRows` cut off when an export changes. The options that the advice proposes lose none.
-import { amountOf, decimalOf } from "../text/odd-rows.ts";
+import { amountOf } from "../text/odd-rows.ts";
 import { totalLabel } from "../text/spellings.ts";
-import type { Gap } from "../text/table-edges.ts";
+import type { ColumnSum, Gap } from "../text/table-edges.ts";
 import { limitTest, namesSummary } from "./data-rows.ts";
 import { findStrays } from "./stray-rows.ts";
 import { findEnd } from "./table-end.ts";
-import { cellKindOf, fitOf, isSolid, linesOf, shapeOf, type Line, type Shape } from "./table-lines.ts";
+import { cellKindOf, fitOf, isSolid, linesOf, shapeOf, type Line } from "./table-lines.ts";
 
-/** Number of rows below which the advice recognizes no totals without a label. */
+/** Minimum number of data rows from which the advice recognizes totals without a label. */
 const summedRowsMin = 3;
 
 /** Returns the line of the first skipped row that has the shape of the data, and is no total or summary. */
-export function findSkippedLine({ header, above, lastRows }: Gap, isWhole: boolean): number | undefined {
+export function findSkippedLine({ header, above, lastRows, sums }: Gap, isWhole: boolean): number | undefined {
   const skipped = linesOf(lastRows());
   const data = linesOf(above.filter(({ line }) => line < (skipped[0]?.row.line ?? 0)));
-  if (data.length === 0) return undefined;
+  if (data.length === 0) return skipped.find(isBooking)?.row.line;
   const lines = isWhole ? linesOf(above) : [...data, ...skipped];
   const heads = linesOf(header === undefined ? [] : [header]);
   const { totals } = findEnd(lines, heads[0], { hasEnd: true, isWhole });
-  const shape = shapeOf(data);
-  const limitOf = limitTest(data, shape);
-  /** A row without a date or a code counts only directly below the data, and if the advice has no doubt about it. */
+  const limitOf = limitTest(data, shapeOf(data));
+  /** A row without a date or a code counts only directly below the data, and if the advice would not skip it. */
   const continuesData = (line: Line): boolean => {
     if (line !== lines[data.length] || line.isApart || data.length < summedRowsMin) return false;
-    if (!isWhole && mayAddUp(line, data, shape)) return false;
+    if (sums.some((column) => startsWithSum(skipped, column))) return false;
     const strays = findStrays({ lines: [...data, line], header: heads[0], heads, isWhole, skipLastRows: 0 });
-    return !strays.some((one) => one.lines.includes(line));
+    const own = strays.find((one) => one.lines.includes(line));
+    return own === undefined || (own.certainty === "possible" && own.labels !== undefined);
   };
   const isLost = (line: Line): boolean => {
     const limit = line.cells.some(namesSummary) ? "remove" : limitOf(line);
@@ -34,15 +34,17 @@ export function findSkippedLine({ header, above, lastRows }: Gap, isWhole: boole
   return lines.slice(data.length, totals).find(isLost)?.row.line;
 }
 
-/** True if a number is large enough for the total of a long table, of which `data` has only the first rows. The first column may count rows. */
-function mayAddUp({ cells }: Line, data: readonly Line[], { used, kinds }: Shape): boolean {
-  return used.slice(1).some((at) => {
-    if (kinds.get(at) !== "number") return false;
-    const texts = data.map((line) => line.cells[at]);
-    const decimal = decimalOf([cells[at], ...texts]);
-    const sum = texts.reduce((total, text) => total + amountOf(text, decimal), 0);
-    return 2 * Math.abs(amountOf(cells[at], decimal)) > Math.abs(sum);
-  });
+/** Judges a row that has no data above it. */
+function isBooking({ cells }: Line): boolean {
+  const kinds = cells.map((cell) => cellKindOf(cell));
+  return kinds.includes("date") && kinds.includes("number") && !cells.some(namesSummary);
+}
+
+/** True if the first skipped row has the sum of the rows above it. Subtotals count each of them twice, and tables round their numbers. */
+function startsWithSum(skipped: readonly Line[], { at, decimal, sum }: ColumnSum): boolean {
+  const amounts = skipped.map(({ cells }) => amountOf(cells[at], decimal));
+  const ratio = amounts.reduce((rest, amount) => rest - amount, sum) / (amounts[0] ?? 0);
+  return [1, 2].some((times) => Math.abs(ratio / times - 1) < 1e-3);
 }
 
 /** Returns the line of the first row after a gap that {@link findEnd} counts as data. */

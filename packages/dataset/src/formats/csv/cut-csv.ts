@@ -143,7 +143,9 @@ function createBodyStep(
     tableRowOf: ({ line, lineEnds, values }) => ({
       line: headLines + line,
       lineEnds,
-      values: values.map((value) => value && Buffer.from(value, "latin1").toString()),
+      values: values.map((value) =>
+        value && /[\x80-\xff]/.test(value) ? Buffer.from(value, "latin1").toString() : value,
+      ),
     }),
     keep,
     skip(row) {

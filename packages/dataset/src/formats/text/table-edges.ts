@@ -2,7 +2,8 @@
 import { warnOnce } from "@tutti/stdx";
 import { hideSecrets } from "../../base/hide-secrets.ts";
 import type { ScanNode } from "../../plan/plan-node.ts";
-import { hasTotalWord, isFilled, skippedLabels, type TableRow } from "./odd-rows.ts";
+import { amountOf, decimalOf, hasTotalWord, isFilled, skippedLabels, type TableRow } from "./odd-rows.ts";
+import { spellingOf } from "./spellings.ts";
 
 /** Takes the next row below the header. `isApart`: an empty row that is not passed precedes it. */
 export type RowFilter<Row> = (row: Row, traits: { readonly isEmpty: boolean; readonly isApart: boolean }) => void;
@@ -16,6 +17,14 @@ export interface Gap {
   readonly below: TableRow[];
   /** Returns the rows that `skipLastRows` leaves out, if the table has ended. `above` may have them, too. */
   lastRows: () => readonly TableRow[];
+  /** The sums of all rows, also of the skipped ones. Empty: `above` has all rows, or none is skipped. */
+  readonly sums: ColumnSum[];
+}
+
+export interface ColumnSum {
+  readonly at: number;
+  readonly decimal: string;
+  sum: number;
 }
 
 /** A row that an option has cut off, although it fits the table. */
@@ -29,7 +38,7 @@ const gapRowsMax = 200;
 const footerRowsMax = 10;
 
 export function createGap(header: TableRow | undefined): Gap {
-  return { header, above: [], below: [], lastRows: () => [] };
+  return { header, above: [], below: [], lastRows: () => [], sums: [] };
 }
 
 interface FilterOptions<Row> {
@@ -46,7 +55,7 @@ export function createRowFilter<Row>(
   options: ScanNode["options"],
   { keep: take, skip, gap, tableRowOf }: FilterOptions<Row>,
 ): RowFilter<Row> {
-  const { header, above, below } = gap;
+  const { header, above, below, sums } = gap;
   const labels = new Set<string | undefined>(skippedLabels(options));
   const keep = (row: Row): void => {
     if (labels.size === 0 || !tableRowOf(row).values.some((text) => labels.has(text?.trim()))) take(row);
@@ -57,7 +66,11 @@ export function createRowFilter<Row>(
   gap.lastRows = () => held.map(({ row }) => tableRowOf(row));
   let filledCount = 0;
   const pass = (row: Row, isEmpty: boolean): void => {
-    if (!isEmpty && above.length < gapRowsMax) above.push(tableRowOf(row));
+    if (sums.length > 0) addRow(sums, tableRowOf(row));
+    else if (!isEmpty && above.length < gapRowsMax) {
+      above.push(tableRowOf(row));
+      if (above.length === gapRowsMax && skippedCount > 0) sums.push(...sumsOf(above));
+    }
     if (skippedCount === 0) return keep(row);
     held.push({ row, isEmpty });
     if (isEmpty || ++filledCount <= skippedCount) return;
@@ -81,6 +94,22 @@ export function createRowFilter<Row>(
     if (footer.length > 0) for (const title of footer.splice(0)) pass(title, false);
     pass(row, false);
   };
+}
+
+/** Adds up the columns in which most rows have a number. */
+function sumsOf(rows: readonly TableRow[]): readonly ColumnSum[] {
+  const width = Math.max(...rows.map(({ values }) => values.length));
+  const sums = Array.from({ length: width }).flatMap((_, at) => {
+    const texts = rows.map(({ values }) => values[at]).filter(isFilled);
+    const numbers = texts.filter((text) => spellingOf(text.trim()) === "number");
+    return 2 * numbers.length > texts.length ? { at, decimal: decimalOf(numbers), sum: 0 } : [];
+  });
+  for (const row of rows) addRow(sums, row);
+  return sums;
+}
+
+function addRow(sums: readonly ColumnSum[], { values }: TableRow): void {
+  for (const column of sums) column.sum += amountOf(values[column.at], column.decimal);
 }
 
 /** True for a sentence or a labeled total. A row of data may have as few values, so that alone is not enough. */

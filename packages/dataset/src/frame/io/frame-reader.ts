@@ -57,7 +57,7 @@ export interface CsvReadOptions extends TextReadOptions {
   readonly headerRows?: number;
   /** Ends the table at the first empty row after its first row. Default: it ends with the file. */
   readonly until?: "emptyRow";
-  /** Number of last rows to skip, such as totals and notes. Empty rows around them are skipped too, and do not count. pandas: `skipfooter`. */
+  /** Number of last rows to skip, such as totals and notes. Empty rows around them are skipped too, and do not count, unlike in `skipfooter` of pandas. */
   readonly skipLastRows?: number;
   /** Skips each row that has one of these strings as a whole value, such as `"Subtotal"`. It applies after `skipLastRows`. */
   readonly skipRowsWith?: string | readonly string[];
@@ -113,7 +113,7 @@ export interface ExcelReadOptions extends FileReadOptions {
   readonly headerRows?: number;
   /** Ends the table at the first empty row after its first row. Default: it ends with the file. */
   readonly until?: "emptyRow";
-  /** Number of last rows to skip, such as totals and notes. Empty rows around them are skipped too, and do not count. pandas: `skipfooter`. */
+  /** Number of last rows to skip, such as totals and notes. Empty rows around them are skipped too, and do not count, unlike in `skipfooter` of pandas. */
   readonly skipLastRows?: number;
   /** Skips each row that has one of these strings as a whole value, such as `"Subtotal"`. It applies after `skipLastRows`. */
   readonly skipRowsWith?: string | readonly string[];

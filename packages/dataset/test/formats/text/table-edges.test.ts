@@ -6,7 +6,7 @@ import { createGap, createRowFilter, lostRowOf, type Gap } from "../../../src/fo
 
 const days = fc.constantFrom("2026-12-01", "2026-12-15", "2026-12-31");
 const amounts = fc.integer({ min: -9, max: 9 }).map((amount) => `${amount}.5`);
-const bookings = fc.tuple(days, fc.constantFrom("Mill", "Bakery"), amounts);
+const shops = fc.constantFrom("Mill", "Bakery");
 const labels = fc.constantFrom("", "Total", "Summe", "Median", "Closing balance", "Mill", "No warranty");
 const ends = fc.tuple(fc.oneof(days, labels), labels, fc.oneof(amounts, fc.constant("")));
 
@@ -21,7 +21,7 @@ function gapOf(table: readonly string[][], skipLastRows: number): Gap {
 
 test("the quick look at skipped rows misses none that the whole search finds", async () => {
   const found = new Set<boolean>();
-  const data = fc.array(bookings, { minLength: 2, maxLength: 6 });
+  const data = fc.oneof(...[days, shops].map((first) => fc.array(fc.tuple(first, shops, amounts), { maxLength: 6 })));
   const footers = fc.array(ends, { minLength: 1, maxLength: 3 });
   await fc.assert(
     fc.asyncProperty(data, footers, async (rows, footer) => {
@@ -30,7 +30,7 @@ test("the quick look at skipped rows misses none that the whole search finds", a
       found.add(line !== undefined);
       expect((await lostRowOf(gap))?.line).toBe(line);
     }),
-    { seed: 1 },
+    { numRuns: 300 },
   );
   expect(found).toEqual(new Set([true, false]));
 });

@@ -1,3 +1,5 @@
+import { createPrng } from "@tutti/stdx";
+import { scaledSeeds } from "@tutti/testkit";
 import { expect, test } from "vitest";
 import { struct, t } from "../../../../src/index.ts";
 import { openWithFolder } from "../../../open-with-folder.ts";
@@ -11,7 +13,7 @@ function statement(count: number): string {
   return `day,payee,amount\n${rows.join("")}`;
 }
 
-test.each([2, 3, 30_000])(
+test.each([1, 2, 3, 30_000])(
   "skipLastRows warns in each query if an export of %i rows lacks its totals",
   async (count) => {
     const content = Buffer.from(statement(count));
@@ -68,6 +70,36 @@ test.each(["Average,13.5,286.5", "\nChecked,4,2", "Source: stock list,4,2", "Row
   "skipLastRows leaves out %j below rows without a date or a code, and does not warn",
   async (end) => {
     expect(await tutti.read.csv(Buffer.from(`${stock(4).text}${end}\n`), options).count()).toBe(4);
+  },
+);
+
+test.each(scaledSeeds(12))("skipLastRows tells the total of long ledger %i from its last row", async (seed) => {
+  const prng = createPrng(seed);
+  const cents = Array.from({ length: 190 + prng.nextBelow(400) }, () => prng.nextBelow(100_000) - 50_000);
+  const rowOf = (label: string, amount: number): string => {
+    const cells = [label, (amount / 100).toFixed(2).replace(".", seed % 2 === 0 ? "," : ".")];
+    return `${(seed % 3 === 0 ? cells.reverse() : cells).join(";")}\n`;
+  };
+  const text = `a;b\n${cents.map((amount, at) => rowOf(`Shop ${at}`, amount)).join("")}`;
+  const total = rowOf(
+    "Net result",
+    cents.reduce((a, b) => a + b),
+  );
+  const read = (content: string) =>
+    tutti.read.csv(Buffer.from(content), { ...options, separator: ";", decimal: seed % 2 === 0 ? "," : "." });
+  expect(await read(text + total).count()).toBe(cents.length);
+  await expect(read(text).count()).rejects.toThrow(`leaves out line ${cents.length + 1}`);
+});
+
+test("skipLastRows warns of a row below a shop with Total in its name", async () => {
+  const content = Buffer.from(`${stock(5).text}TotalEnergies,2,91\nZell,4,120\n`);
+  await expect(tutti.read.csv(content, options).count()).rejects.toThrow("leaves out line 8");
+});
+
+test.each(["Total,,0", "Printed,on,2026-12-31", "2026-12-31,Closing balance,88", "No bookings"])(
+  "skipLastRows leaves out the only row %j without a warning",
+  async (row) => {
+    expect(await tutti.read.csv(Buffer.from(`${statement(0)}${row}\n`), options).count()).toBe(0);
   },
 );
 
