@@ -94,7 +94,7 @@ export async function proposeCall(path: string, { format: named, ...given }: Pri
     const proposed = hasText
       ? await addValueOptions(draft, { format, read, tutti })
       : await read(draft.options).schema();
-    const schema = await tryCall(draft, proposed, { format, check });
+    const schema = await tryCall(draft, proposed, { format, check, firstFile: plainName(file.path) });
     const comments = [...draft.comments, ...schemaComments(schema, format, draft.options)];
     return { format, schema, options: draft.options, comments: [...new Set(comments)] };
   } finally {
@@ -106,9 +106,9 @@ export async function proposeCall(path: string, { format: named, ...given }: Pri
 async function tryCall(
   draft: Draft,
   schema: Schema,
-  reader: { readonly format: Format; readonly check: Check },
+  reader: { readonly format: Format; readonly check: Check; readonly firstFile: string },
 ): Promise<Schema> {
-  const { format, check } = reader;
+  const { format, check, firstFile } = reader;
   const { options, comments } = draft;
   let warnings: readonly string[];
   try {
@@ -135,15 +135,17 @@ async function tryCall(
       warnings = fewer;
     }
   }
-  // A schema hides the warnings about columns that it lacks, and about a missing header.
+  // A schema hides the warnings about columns that it lacks, a missing header, and totals. Those of the first file have their comments.
   const hasText = format === "csv" || format === "json" || format === "excel";
   const hidden = hasText ? await check(options).catch(() => []) : [];
   // Only the reader sees mixed values inside the structs of JSON.
   const isNote = (message: string): boolean =>
     /not read|looks like a value/.test(message) ||
+    (/a sum would count|summar\w+ of the other rows/.test(message) && !message.startsWith(firstFile)) ||
     (format === "json" && /column "[^"]*\.[^"]*":.* so is the whole column/.test(message));
   const notes = hidden.filter((message) => !warnings.includes(message) && isNote(message));
-  comments.push(...notes.map((message) => `Note: ${message}.`));
+  const waiver = /; declare the columns with read\.schema to turn .*/;
+  comments.push(...notes.map((message) => `Note: ${message.replace(waiver, "")}.`));
   comments.push(...warnings.map((message) => `No option avoids this warning: ${message}.`));
   return schema;
 }

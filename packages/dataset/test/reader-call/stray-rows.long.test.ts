@@ -1,4 +1,4 @@
-import { writeFile } from "node:fs/promises";
+import { mkdtemp, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { createPrng } from "@tutti/stdx";
 import { scaledSeeds } from "@tutti/testkit";
@@ -135,6 +135,40 @@ test.each([
   files.push(await save([head, ...lines]));
   const { warnings } = await collectWarnings(() => tutti.read.csv(files).count());
   expect(warnings).toEqual([expect.stringContaining(`"${label}"`)]);
+});
+
+test.each([
+  ["above further rows", [...towns, "Total,4369,4609", "Zell,52,61", "Lech,14,12"]],
+  ["that is rounded, in the first row", ["Total,4370,4610", ...towns]],
+])("a labeled total %s warns", async (_, lines) => {
+  expect(await warningsOf(await save([head, ...lines]))).toContain('pass skipRowsWith: "Total"');
+});
+
+test("a total warns after the advice has removed the averages below it", async () => {
+  const long = await save([
+    head,
+    ...Array<string>(60_000).fill("Graz,2,10.5"),
+    "Total,120000,630000",
+    "Average,2,10.5",
+  ]);
+  expect(await warningsOf(long, { skipRowsWith: "Average" })).toContain("pass skipLastRows: 2");
+  const amounts = ["Ada,120.50", "Bob,-40.25", "Cy,310.00", "Dee,-75.10", "Eve,18.35", ",333.50", ",66.70"];
+  const short = await save(["payee,amount", ...amounts]);
+  expect(await warningsOf(short, { skipLastRows: 1 })).toContain("pass skipLastRows: 2");
+  expect(await warningsOf(short, { skipLastRows: 2 })).toBe("");
+  expect(await printed(short)).toContain("if so, pass skipLastRows: 2");
+});
+
+test("the printed call leaves out totals without a label above labeled averages", async () => {
+  const file = await save([head, ...towns, ",4369,4609", "Average,1092.25,1152.25"]);
+  expect(await printed(file)).toContain("skipLastRows: 2,");
+});
+
+test("the printed call names a total in a later file, which its schema would hide", async () => {
+  const folder = await mkdtemp(path.join(directory, "days-"));
+  for (const [day, end] of [[], [], ["Total,4369,4609"]].entries())
+    await writeFile(path.join(folder, `${day}.csv`), [head, ...towns, ...end].join("\n"));
+  expect(await printed(folder)).toMatch(/2\.csv: the row "Total" looks like a row of totals/);
 });
 
 test("a read searches only the first eight files that may have such rows", async () => {

@@ -6,7 +6,7 @@ import { totalLabel } from "../text/spellings.ts";
 import { optionsCode, quoted, valueCode, type AdvisedOptions } from "./advised-options.ts";
 import { mayOffer } from "./data-rows.ts";
 import { findStrays, strayRemedy, type Table } from "./stray-rows.ts";
-import { findEnd, type Extent } from "./table-end.ts";
+import { findEnd, type Extent, type TableEnd } from "./table-end.ts";
 import { linesOf, withoutFillers, withZeros, type Line } from "./table-lines.ts";
 import { findHeaders, findStart, isRecord, widestRow, type TableStart } from "./table-start.ts";
 
@@ -118,8 +118,9 @@ function strayFindings(
   const sure = strays.filter(({ certainty }) => certainty === "sure");
   const skipRowsWith = [...skipped, ...sure.flatMap(({ labels = [] }) => labels)];
   const open = strays.filter((one) => !sure.includes(one));
+  const likely = strays.flatMap(({ certainty, lines: own }) => (certainty === "possible" ? [] : own));
   const remarks = open.map((one) => ({
-    what: `${one.what}; ${strayRemedy(one, table, skipRowsWith)}`,
+    what: `${one.what}; ${strayRemedy(one, table, { skipped: skipRowsWith, likely })}`,
     isLikely: one.certainty === "likely",
   }));
   const lists = open.flatMap(({ labels }) => (labels === undefined ? [] : [labels]));
@@ -196,12 +197,27 @@ interface EndFindings {
   readonly other: number | undefined;
 }
 
+/** Rows that given options leave out, such as averages, may hide the totals above them. */
+function findEndOfKept(
+  lines: readonly Line[],
+  { header, ...extent }: Extent & { readonly header: Line | undefined },
+  given: ScanNode["options"],
+): TableEnd {
+  const end = findEnd(lines, header, extent);
+  const labels = skippedLabels(given);
+  const unskipped = lines.slice(0, Math.max(0, lines.length - Number(given["skipLastRows"] ?? 0)));
+  const keptCount = 1 + unskipped.findLastIndex((line) => !hasLabel(line, labels));
+  if (keptCount >= end.totals || !extent.hasEnd || given["until"] !== undefined) return end;
+  const kept = findEnd(lines.slice(0, keptCount), header, extent);
+  return kept.totals < kept.notes ? { ...kept, notes: end.notes, other: end.other } : end;
+}
+
 function endFindings(
   lines: readonly Line[],
   { rows, header, ...extent }: SampledRows & { readonly header: Line | undefined },
   given: ScanNode["options"],
 ): EndFindings {
-  const end = findEnd(lines, header, extent);
+  const end = findEndOfKept(lines, { ...extent, header }, given);
   const skipped = given["skipLastRows"];
   const gap = lines.findIndex(({ isApart }, at) => at > 0 && isApart);
   // A comment leaves a gap between lines, too.

@@ -232,16 +232,23 @@ function labelsOf(own: readonly Line[], others: readonly Line[]): readonly strin
   return [...labels];
 }
 
-/** Returns the way to leave rows out. `skipped`: the labels that the call has without them. */
+/** Returns the way to leave rows out. `skipped`: the labels that the call has without them. `likely`: all rows that are likely no data. */
 export function strayRemedy(
   { lines: own, labels }: Strays,
   { lines, header, skipLastRows }: Table,
-  skipped: readonly string[],
+  { skipped, likely }: { readonly skipped: readonly string[]; readonly likely: readonly Line[] },
 ): string {
   const taken = new Set(own);
   if (!mayOffer(own.length, lines.length)) return "if so, filter such rows out";
-  if (labels === undefined && skipLastRows !== undefined && lines.slice(-own.length).every((line) => taken.has(line)))
-    return `if so, pass skipLastRows: ${skipLastRows + own.length}`;
+  const end = lines.slice(lines.indexOf(own[0] as Line));
+  const strays = new Set([...own, ...likely]);
+  if (
+    labels === undefined &&
+    skipLastRows !== undefined &&
+    end.every((line) => strays.has(line)) &&
+    mayOffer(end.length, lines.length)
+  )
+    return `if so, pass skipLastRows: ${skipLastRows + end.length}`;
   // A placeholder may become NULL, too.
   const key = header?.filled.find((at) =>
     lines.every((line) => (taken.has(line) ? !line.cells[at] : cellKindOf(line.cells[at]) !== "none")),

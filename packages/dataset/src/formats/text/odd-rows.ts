@@ -76,10 +76,19 @@ export function warnOfLayout(
       : layoutHint(layout, "notes");
   // A malformed row has its own error or warning.
   if (["mode", "quote", "escape", "unescapedQuotes"].some((name) => layout.options[name] !== undefined)) return;
-  const warn = (what: string): void => warnOnce("TUTTI_UNCLEAR_TABLE", hideSecrets(`${layout.place}: ${what}`));
-  if (hint !== undefined) warn(`${hint}${layout.refusal && `; to keep the rows as they are, pass ${layout.refusal}`}`);
+  warnOfFindings(layout, hint);
   for (const { what, isLikely } of layout.remarks)
-    if (isLikely && isInferred) warn(`${what}; declare the columns with read.schema to turn this warning off`);
+    if (isLikely && isInferred)
+      warnOfTable(layout, `${what}; declare the columns with read.schema to turn this warning off`);
+}
+
+function warnOfFindings(layout: TableLayout, hint: string | undefined): void {
+  const refusal = layout.refusal && `; to keep the rows as they are, pass ${layout.refusal}`;
+  if (hint !== undefined) warnOfTable(layout, hint + refusal);
+}
+
+function warnOfTable({ place }: TableLayout, what: string): void {
+  warnOnce("TUTTI_UNCLEAR_TABLE", hideSecrets(`${place}: ${what}`));
 }
 
 /** The sampled rows of one file. */
@@ -247,13 +256,12 @@ export function totalsRemedy(table: SampledTable | undefined): string {
   return layoutHint(table?.layout, "totals", "labeledTotals") === undefined ? "" : `${table?.layout?.advice}, or `;
 }
 
-/** Warns if exactly one row starts with a label such as `Total`, and either is the last row with numbers or has the sum of a column. */
-export function warnOfTotals(table: SampledTable, decimal: string): void {
-  const { place, rows, hasEnd } = table;
+/** Returns the only row that starts with a label such as `Total`, if it is the last row with numbers or has the sum of a column. */
+function labeledTotalOf({ rows, hasEnd }: SampledTable, decimal: string): SampledTable["rows"][number] | undefined {
   const [row, second] = rows.filter(
     (one) => one.plain === undefined && totalLabel.test(one.values.find(isFilled)?.trim() ?? ""),
   );
-  if (row === undefined || second !== undefined) return;
+  if (row === undefined || second !== undefined) return undefined;
   const isNumber = (text: string | undefined): text is string => spellingOf(text?.trim() ?? "") === "number";
   const numberOf = (text: string | undefined): number =>
     Number(text?.replaceAll(decimal === "," ? /[^\d,-]/g : /[^\d.-]/g, "").replace(",", ".")) || 0;
@@ -262,7 +270,14 @@ export function warnOfTotals(table: SampledTable, decimal: string): void {
     return isNumber(text) && parts.length > 1 && Math.abs(parts.reduce((a, b) => a + b) / numberOf(text) - 1) < 1e-9;
   };
   const isLast = hasEnd && rows.length > 2 && rows.findLast(({ values }) => values.some(isNumber)) === row;
-  if (!isLast && !row.values.some(isSum)) return;
+  return isLast || row.values.some(isSum) ? row : undefined;
+}
+
+/** Warns of totals with a label such as `Total`. Those that only the advice finds get its code. */
+export function warnOfTotals(table: SampledTable, decimal: string): void {
+  const { place, layout } = table;
+  const row = labeledTotalOf(table, decimal);
+  if (row === undefined) return layout && warnOfFindings(layout, layoutHint(layout, "labeledTotals"));
   const what = `the row ${JSON.stringify(row.values.find(isFilled))} looks like a row of totals, which a sum would count again`;
   const remedy = `${totalsRemedy(table)}filter it out; declare the columns with read.schema to turn this warning off`;
   warnOnce("TUTTI_AMBIGUOUS_INPUT", hideSecrets(`${place}: ${what}; ${remedy}`));

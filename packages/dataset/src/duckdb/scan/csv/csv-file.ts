@@ -25,7 +25,7 @@ const sampleBytes = 512 * 1024;
 /** The same for each other file. */
 const otherSampleBytes = 64 * 1024;
 
-export interface CsvFile extends ScanFile, CsvLayout {
+export interface CsvFile extends ScanFile, Pick<CsvLayout, "layout"> {
   readonly form: CsvForm;
   /** The rows of the form that are not plain. They alone decide the types. */
   readonly parsed: readonly CsvRecord[];
@@ -54,7 +54,7 @@ interface LookOptions {
 }
 
 /** Returns the form of a file. undefined: it is empty. */
-export async function lookAtCsv(file: ScanFile, options: LookOptions): Promise<CsvFile | undefined> {
+export async function lookAtCsv(file: ScanFile, options: LookOptions): Promise<(CsvFile & CsvLayout) | undefined> {
   const { scan, copies, signal, isFirst } = options;
   for (let bytesMax = isFirst ? sampleBytes : otherSampleBytes; ; bytesMax *= 16) {
     const sample = await readSample(file, {
