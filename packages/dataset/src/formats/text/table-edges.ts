@@ -100,9 +100,9 @@ export function createRowFilter<Row>(
 function sumsOf(rows: readonly TableRow[]): readonly ColumnSum[] {
   const width = Math.max(...rows.map(({ values }) => values.length));
   const sums = Array.from({ length: width }).flatMap((_, at) => {
-    const texts = rows.map(({ values }) => values[at]).filter(isFilled);
-    const numbers = texts.filter((text) => spellingOf(text.trim()) === "number");
-    return 2 * numbers.length > texts.length ? { at, decimal: decimalOf(numbers), sum: 0 } : [];
+    const cells = rows.map(({ values }) => values[at]).filter(isFilled);
+    const numbers = cells.filter((cell) => spellingOf(cell.trim()) === "number");
+    return 2 * numbers.length > cells.length ? { at, decimal: decimalOf(numbers), sum: 0 } : [];
   });
   for (const row of rows) addRow(sums, row);
   return sums;
