@@ -5,7 +5,7 @@ import { findingsIn } from "./rules.ts";
 
 const root = path.resolve(import.meta.dirname, "..");
 const sources = globSync(
-  ["packages/*/src/**/*.ts", "examples/*/src/**/*.ts", "scripts/!(test|node)/*.ts", "tidy/*.ts"],
+  ["packages/*/src/**/*.ts", "examples/*/src/**/*.ts", "scripts/!(test|node)/*.ts", "e2e/*/*.ts", "tidy/*.ts"],
   {
     cwd: root,
   },

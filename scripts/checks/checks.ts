@@ -47,7 +47,7 @@ function suiteCheck(suite: Suite, { group, flags }: { readonly group: string; re
 export function listChecks({ isShort }: { readonly isShort: boolean }): readonly Check[] {
   const samples = suites.flatMap((suite): Check[] => {
     if (suite.sample === undefined) return [];
-    const lane = /^scripts\/(?:installed|recipes)\//.test(suite.program) ? "tarballs" : "servers";
+    const lane = /^e2e\/(?:installed|recipes)\//.test(suite.program) ? "tarballs" : "servers";
     return [{ ...suiteCheck(suite, { group: "samples", flags: suite.sample }), lane }];
   });
   const nightly = suites.flatMap((suite) => {
@@ -70,7 +70,7 @@ export function listChecks({ isShort }: { readonly isShort: boolean }): readonly
     { name: "long", group: "long", commands: [script("test:long")], tools: longTools },
     { name: "start", group: "packages", commands: [script("start")] },
     // It also packs the tarballs, which both lanes of the samples need.
-    { name: "loading", group: "samples", commands: [["node", "scripts/installed/check-start.ts"]] },
+    { name: "loading", group: "samples", commands: [["node", "e2e/installed/check-start.ts"]] },
     { name: "tarballs", group: "packages", commands: [script("check:packages")], lane: "tarballs" },
     { name: "doctest", group: "packages", commands: [script("doctest")], lane: "tarballs" },
     ...samples,

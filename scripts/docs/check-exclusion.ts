@@ -1,6 +1,6 @@
 import { mkdtempSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { runProgram } from "../installed/run-program.ts";
+import { runProgram } from "../../e2e/installed/run-program.ts";
 import type { ProgramCheck } from "./check-programs.ts";
 import type { DocumentProgram } from "./document-programs.ts";
 

@@ -2,9 +2,9 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
 import path from "node:path";
 import type { Tally } from "@tutti/testkit";
-import { compile, compileAsNewProject } from "../installed/compile.ts";
-import type { Project } from "../installed/project.ts";
-import { runProgram } from "../installed/run-program.ts";
+import { compile, compileAsNewProject } from "../../e2e/installed/compile.ts";
+import type { Project } from "../../e2e/installed/project.ts";
+import { runProgram } from "../../e2e/installed/run-program.ts";
 import { isFirstExample, type DocumentProgram } from "./document-programs.ts";
 
 export interface ProgramCheck {

@@ -3,8 +3,8 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import ts from "typescript";
-import { releaseSources } from "../installed/release-tree.ts";
-import { releases } from "../installed/releases.ts";
+import { releaseSources } from "../../e2e/installed/release-tree.ts";
+import { releases } from "../../e2e/installed/releases.ts";
 import { DeclarationComparison } from "./compare-declarations.ts";
 import { publishedPackages, root } from "./published-packages.mjs";
 

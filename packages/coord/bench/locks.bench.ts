@@ -3,8 +3,8 @@ import { once } from "node:events";
 import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import type { Benchmark, BenchmarkCase } from "@tutti/testkit";
-import { createProject, type Project } from "../../../scripts/installed/project.ts";
-import { tarballs } from "../../../scripts/installed/tarballs.ts";
+import { createProject, type Project } from "../../../e2e/installed/project.ts";
+import { tarballs } from "../../../e2e/installed/tarballs.ts";
 
 type Library = "tutti" | "proper-lockfile";
 

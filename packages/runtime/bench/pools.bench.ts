@@ -3,8 +3,8 @@ import { readdirSync, readFileSync } from "node:fs";
 import { stripTypeScriptTypes } from "node:module";
 import path from "node:path";
 import type { Benchmark, BenchmarkCase } from "@tutti/testkit";
-import { createProject, type Project } from "../../../scripts/installed/project.ts";
-import { tarballs } from "../../../scripts/installed/tarballs.ts";
+import { createProject, type Project } from "../../../e2e/installed/project.ts";
+import { tarballs } from "../../../e2e/installed/tarballs.ts";
 import { inlineName, withVariable, works, type Work } from "./pools/work.ts";
 
 const peers = ["piscina@5.4.0", "tinypool@2.2.0", "workerpool@10.0.3"];

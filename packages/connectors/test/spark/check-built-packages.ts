@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { createProject } from "../../../../scripts/installed/project.ts";
-import { runProgram } from "../../../../scripts/installed/run-program.ts";
-import { tarballs } from "../../../../scripts/installed/tarballs.ts";
+import { createProject } from "../../../../e2e/installed/project.ts";
+import { runProgram } from "../../../../e2e/installed/run-program.ts";
+import { tarballs } from "../../../../e2e/installed/tarballs.ts";
 
 const program = `import { t, udf } from "@tutti/dataset";
 import { connectSpark } from "@tutti/dataset/spark";

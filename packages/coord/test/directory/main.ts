@@ -23,7 +23,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { createPrng } from "@tutti/stdx";
 import { createTally, imitateSystem } from "@tutti/testkit";
-import { releaseSources } from "../../../../scripts/installed/release-tree.ts";
+import { releaseSources } from "../../../../e2e/installed/release-tree.ts";
 import { readClaim } from "../../src/directory/host-claim.ts";
 import { treeFolderOf } from "../../src/directory/tree-folder.ts";
 import { connect } from "../../src/index.ts";

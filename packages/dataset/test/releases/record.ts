@@ -5,8 +5,8 @@ import assert from "node:assert/strict";
 import { globSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { pathToFileURL } from "node:url";
-import { releaseTree } from "../../../../scripts/installed/release-tree.ts";
-import { releases } from "../../../../scripts/installed/releases.ts";
+import { releaseTree } from "../../../../e2e/installed/release-tree.ts";
+import { releases } from "../../../../e2e/installed/releases.ts";
 import { callText, resultText, type Call, type RecordedCall } from "./call.ts";
 import { generateCandidates, type Candidates } from "./candidates.ts";
 import { createEvaluator, type Outcomes } from "./evaluator.ts";
@@ -17,7 +17,7 @@ import { formatRecord, parseRecord, readRecords, recordFolder } from "./record-f
 const unrecorded = /^(expr|exists|ud[at]?f|\.(constructor|expression|as|outer|(asc|desc)\w*))$/;
 
 const [release = ""] = process.argv.slice(2);
-assert.ok(release in releases, `the argument must be a version of scripts/installed/releases.ts, got "${release}"`);
+assert.ok(release in releases, `the argument must be a version of e2e/installed/releases.ts, got "${release}"`);
 const tree = releaseTree(release);
 tree.run([process.execPath, "scripts/setup.mjs"]);
 const sources = path.join(tree.folder, "packages/dataset/src");

@@ -4,7 +4,7 @@ import { readdirSync } from "node:fs";
 import path from "node:path";
 import { parseArgs } from "node:util";
 import { chooseNames, createTally } from "@tutti/testkit";
-import { root } from "../release/published-packages.mjs";
+import { root } from "../../scripts/release/published-packages.mjs";
 import { exampleFolders, runExamples } from "./run-examples.ts";
 
 const { values, positionals } = parseArgs({

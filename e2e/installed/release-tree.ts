@@ -1,6 +1,6 @@
 import { globSync, mkdirSync, realpathSync, symlinkSync } from "node:fs";
 import path from "node:path";
-import { root } from "../release/published-packages.mjs";
+import { root } from "../../scripts/release/published-packages.mjs";
 import { createProject, type Project } from "./project.ts";
 import { releases } from "./releases.ts";
 

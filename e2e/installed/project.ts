@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { run } from "../release/run.mjs";
+import { run } from "../../scripts/release/run.mjs";
 
 /** A user's project. Its folder is outside the checkout, so that imports find only what it has installed. */
 export interface Project {

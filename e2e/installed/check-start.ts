@@ -1,10 +1,10 @@
-// Checks that the built packages load little code, and that loading it late changes nothing: node scripts/installed/check-start.ts
+// Checks that the built packages load little code, and that loading it late changes nothing: node e2e/installed/check-start.ts
 import assert from "node:assert/strict";
 import { cpSync, globSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { createTally } from "@tutti/testkit";
 import { buildSync } from "esbuild";
-import { root } from "../release/published-packages.mjs";
+import { root } from "../../scripts/release/published-packages.mjs";
 import { createProject } from "./project.ts";
 import { countCompiled, growingProgram, startPrograms } from "./start-programs.ts";
 import { tarballs } from "./tarballs.ts";

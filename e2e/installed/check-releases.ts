@@ -4,9 +4,9 @@
 //   --only copies   compares only generated RDD pipelines with 0.1.3 and 0.1.4
 import { parseArgs } from "node:util";
 import { chooseNames, createTally } from "@tutti/testkit";
-import { checkPrograms } from "../docs/check-programs.ts";
-import { documentPrograms, type DocumentProgram } from "../docs/document-programs.ts";
-import { root } from "../release/published-packages.mjs";
+import { checkPrograms } from "../../scripts/docs/check-programs.ts";
+import { documentPrograms, type DocumentProgram } from "../../scripts/docs/document-programs.ts";
+import { root } from "../../scripts/release/published-packages.mjs";
 import { checkCopies } from "./check-copies.ts";
 import { createProject } from "./project.ts";
 import { releaseTree } from "./release-tree.ts";

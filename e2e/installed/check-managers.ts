@@ -5,11 +5,11 @@ import path from "node:path";
 import { parseArgs } from "node:util";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { createTally } from "@tutti/testkit";
-import { choosePackages } from "../install/choose-packages.mjs";
-import { installTarballs } from "../install/install-tarballs.mjs";
-import { planInstallation } from "../install/plan-installation.mjs";
-import { publishedPackages } from "../release/published-packages.mjs";
-import { run } from "../release/run.mjs";
+import { choosePackages } from "../../scripts/install/choose-packages.mjs";
+import { installTarballs } from "../../scripts/install/install-tarballs.mjs";
+import { planInstallation } from "../../scripts/install/plan-installation.mjs";
+import { publishedPackages } from "../../scripts/release/published-packages.mjs";
+import { run } from "../../scripts/release/run.mjs";
 import { createProject, projectIn } from "./project.ts";
 import { packsFolder } from "./tarballs.ts";
 

@@ -1,6 +1,6 @@
 import { rmSync } from "node:fs";
 import path from "node:path";
-import { root } from "../release/published-packages.mjs";
+import { root } from "../../scripts/release/published-packages.mjs";
 import type { Project } from "./project.ts";
 
 /** Checks files of a project with the strict options of this repository, and some others. Throws with the compiler's errors. */

@@ -11,7 +11,7 @@ import { parseArgs } from "node:util";
 import { createTally, freePorts } from "@tutti/testkit";
 import { createPrng } from "../../packages/stdx/src/prng.ts";
 import { releaseSources } from "../installed/release-tree.ts";
-import { root } from "../release/published-packages.mjs";
+import { root } from "../../scripts/release/published-packages.mjs";
 import { MemberProcess } from "./member-process.ts";
 import { ShopClients } from "./shop-clients.ts";
 import type { Code, Inspection, MemberSettings } from "./shop-member.ts";

@@ -2,9 +2,9 @@ import { createHash } from "node:crypto";
 import { globSync, readFileSync, statSync } from "node:fs";
 import path from "node:path";
 import { cachedDirectory } from "@tutti/testkit";
-import { packPackages } from "../release/pack-packages.ts";
-import { publishedPackages, root } from "../release/published-packages.mjs";
-import { repositoryUrl } from "../release/stage-package.mjs";
+import { packPackages } from "../../scripts/release/pack-packages.ts";
+import { publishedPackages, root } from "../../scripts/release/published-packages.mjs";
+import { repositoryUrl } from "../../scripts/release/stage-package.mjs";
 
 const inputs = ["*.{ts,json,yaml}", "packages/*/*", "packages/*/src/**", "scripts/{build,release}/*"];
 

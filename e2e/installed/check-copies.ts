@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import path from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Tally } from "@tutti/testkit";
-import { root } from "../release/published-packages.mjs";
+import { root } from "../../scripts/release/published-packages.mjs";
 import { projectIn } from "./project.ts";
 import { releaseSources } from "./release-tree.ts";
 import type { PipelineResult } from "./run-pipelines.ts";

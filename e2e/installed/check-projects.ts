@@ -6,7 +6,7 @@ import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { parseArgs } from "node:util";
 import { createTally } from "@tutti/testkit";
-import { root } from "../release/published-packages.mjs";
+import { root } from "../../scripts/release/published-packages.mjs";
 import { distantWorkerCommand } from "./distant-worker.ts";
 import { layouts, runner, zod, type Layout } from "./project-layouts.ts";
 import { createProject, installation, type Project } from "./project.ts";

@@ -2,8 +2,8 @@ import { strict as assert } from "node:assert";
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import type { Tally } from "@tutti/testkit";
-import { documentPrograms, type DocumentProgram } from "../docs/document-programs.ts";
-import { publishedPackages, root } from "../release/published-packages.mjs";
+import { documentPrograms, type DocumentProgram } from "../../scripts/docs/document-programs.ts";
+import { publishedPackages, root } from "../../scripts/release/published-packages.mjs";
 import type { Project } from "./project.ts";
 import { runProgram } from "./run-program.ts";
 
