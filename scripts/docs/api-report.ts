@@ -38,7 +38,7 @@ function reportOf(published: PublishedPackage): string {
       .map((symbol) => describe(checker, symbol));
     return `## ${specifier}\n\n\`\`\`ts\n${lines.join("\n")}\n\`\`\`\n`;
   });
-  return `# What ${published.manifest.name} offers\n\nWritten by \`npm run api -- --write\`.\n\n${sections.join("\n")}`;
+  return `# What ${published.manifest.name} offers\n\nWritten by \`npm run generate\`.\n\n${sections.join("\n")}`;
 }
 
 /** Describes a symbol and its members, one per line. */
@@ -139,7 +139,7 @@ for (const published of publishedPackages()) {
   for (const line of report.split("\n")) if (!known.has(line)) console.log(`+ ${line}`);
 }
 if (changedCount > 0)
-  console.log("If that is meant, npm run api -- --write takes it down; it belongs into the changeset.");
+  console.log("If the change is intended, run npm run generate, and describe it in a changeset.");
 else console.log("each package offers what is written in api/");
 for (const fault of undocumented) console.log(fault);
 process.exitCode = changedCount + undocumented.size === 0 ? 0 : 1;

@@ -67,6 +67,6 @@ function pageText(): string {
 const text = pageText();
 if (process.argv.includes("--write")) writeFileSync(page, text);
 else if (readFileSync(page, "utf8") !== text) {
-  console.error("docs/guide/functions.md is out of date: node scripts/docs/function-page.ts --write");
+  console.error("docs/guide/functions.md is out of date: npm run generate");
   process.exitCode = 1;
 }

@@ -9,7 +9,7 @@ test("the charts, tables and quoted figures show the recorded results", () => {
   expect(files.size).toBeGreaterThan(5);
   for (const [file, text] of files) {
     const stored = readFileSync(new URL(`../../${file}`, import.meta.url), "utf8");
-    expect(stored, `${file} is out of date: node scripts/docs/measured-page.ts`).toBe(text);
+    expect(stored, `${file} is out of date: npm run generate`).toBe(text);
   }
 });
 
