@@ -19,6 +19,7 @@ export {
   withLogger,
   type LineLoggerOptions,
 } from "./logger.ts";
+export { createMutex, type Mutex } from "./mutex.ts";
 export { editDistance } from "./nearest-name.ts";
 export { checkNumber, kinds, problemsOfNumbers, type NumberKind } from "./number-kinds.ts";
 export { offAbort, onAbort } from "./on-abort.ts";

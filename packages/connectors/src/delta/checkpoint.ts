@@ -1,6 +1,6 @@
 import { DatasetError, expr, struct, t, type Context, type DataFrame, type Type } from "@tutti/dataset";
 import { storage } from "@tutti/dataset/tables";
-import { warnLate } from "@tutti/stdx";
+import { inParallel, warnLate } from "@tutti/stdx";
 import { withContext } from "../shared/with-context.ts";
 import { messageOf } from "../shared/with-retries.ts";
 import type { Action } from "./actions.ts";
@@ -8,7 +8,6 @@ import {
   listLog,
   logPath,
   mapFields,
-  mapRequests,
   pathOfUri,
   readActions,
   readCheckpointHint,
@@ -94,7 +93,7 @@ export async function readCheckpoint(
     const [at = -1, earlier = []] = [...(await listLog(access)).checkpoints].findLast(([one]) => one < version) ?? [];
     const hasFirst = (await readCommit(at + 1, access)) !== undefined;
     const versions = Array.from({ length: hasFirst ? version - at : 1 }, (_, index) => at + 1 + index);
-    const commits = await mapRequests(versions, (one) => readCommit(one, access));
+    const commits = await inParallel(versions, (one) => readCommit(one, access));
     if (!commits.every((one) => one !== undefined))
       throw new DatasetError(
         cause.code,

@@ -1,16 +1,9 @@
 import { DatasetError } from "@tutti/dataset";
 import { storage } from "@tutti/dataset/tables";
+import { inParallel } from "@tutti/stdx";
 import type { Action, AddFile } from "./actions.ts";
 import { classicName, readCheckpoint } from "./checkpoint.ts";
-import {
-  commitPath,
-  listLog,
-  logPath,
-  mapRequests,
-  readCheckpointHint,
-  readCommit,
-  type TableAccess,
-} from "./log-files.ts";
+import { commitPath, listLog, logPath, readCheckpointHint, readCommit, type TableAccess } from "./log-files.ts";
 import { keyOf, type Snapshot } from "./snapshot.ts";
 
 type Signal = AbortSignal | undefined;
@@ -139,7 +132,7 @@ async function load(
   const start = known !== undefined && (await leadsTo(known, target, access)) ? known : undefined;
   const first = (start?.version ?? at) + 1;
   // A listing can miss a commit that is created meanwhile, so only a read shows that one is lost.
-  const commits = await mapRequests(
+  const commits = await inParallel(
     Array.from({ length: version - first + 1 }, (_, index) => first + index),
     (one) => readCommit(one, access),
   );

@@ -1,7 +1,7 @@
-import { kinds } from "@tutti/stdx";
+import { inParallel, kinds } from "@tutti/stdx";
 import { checkStoreOptions } from "../shared/check-store-options.ts";
 import { notATable } from "./delta-log.ts";
-import { commitTimeMs, listLog, mapRequests, readCommit, type TableAccess } from "./log-files.ts";
+import { commitTimeMs, listLog, readCommit, type TableAccess } from "./log-files.ts";
 
 /** Options of `history`. */
 export interface DeltaHistoryOptions {
@@ -30,7 +30,7 @@ export async function readHistory(root: string, options: DeltaHistoryOptions): P
   const { limit, signal } = options;
   const { commits, checkpoints } = await listLog({ root, signal });
   if (commits.length + checkpoints.size === 0) throw notATable(root);
-  const entries = await mapRequests(commits.toReversed().slice(0, limit), (version) =>
+  const entries = await inParallel(commits.toReversed().slice(0, limit), (version) =>
     entryOf(version, { root, signal }),
   );
   return entries.filter((entry) => entry !== undefined);

@@ -97,19 +97,6 @@ export async function commitTimeMs(
   return timeMs && Math.floor(timeMs);
 }
 
-const requestsAtOnce = 16;
-
-/** Maps items with a bounded number of requests in flight. */
-export async function mapRequests<Item, Result>(
-  items: readonly Item[],
-  request: (item: Item) => Promise<Result>,
-): Promise<Result[]> {
-  const results: Result[] = [];
-  for (let first = 0; first < items.length; first += requestsAtOnce)
-    results.push(...(await Promise.all(items.slice(first, first + requestsAtOnce).map(request))));
-  return results;
-}
-
 /** Reads a file with one action in JSON on each line. */
 export async function readActions(file: string, signal: AbortSignal | undefined): Promise<readonly Action[]> {
   const lines = new TextDecoder().decode(await storage.read(file, { signal })).split("\n");

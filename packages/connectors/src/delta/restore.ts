@@ -1,10 +1,11 @@
 import { DatasetError } from "@tutti/dataset";
 import { storage } from "@tutti/dataset/tables";
+import { inParallel } from "@tutti/stdx";
 import type { AddFile, Metadata } from "./actions.ts";
 import { fileOfVector } from "./deletion-vector.ts";
 import { notATable } from "./delta-log.ts";
 import { timeMsOf } from "../shared/time-ms-of.ts";
-import { commitTimeMs, mapRequests, pathOfUri, type TableAccess } from "./log-files.ts";
+import { commitTimeMs, pathOfUri, type TableAccess } from "./log-files.ts";
 import { versionAt } from "./open-table.ts";
 import type { DeltaRestoreMetrics, DeltaRestoreOptions } from "./operation-options.ts";
 import { bytesOf, keyOf, type Snapshot } from "./snapshot.ts";
@@ -81,7 +82,7 @@ async function findMissing(files: readonly AddFile[], { root, signal }: TableAcc
     pathOfUri(root, path),
     ...(vector === undefined || vector.storageType === "i" ? [] : [fileOfVector(vector, root)]),
   ]);
-  return paths[(await mapRequests(paths, (path) => storage.stat(path, { signal }))).indexOf(undefined)];
+  return paths[(await inParallel(paths, (path) => storage.stat(path, { signal }))).indexOf(undefined)];
 }
 
 /** These properties describe the log as a whole: the ids of columns are never used again, and the times of commits keep their source. */

@@ -1,10 +1,11 @@
 import type { FileScan, OpenTable, ScanRequest, Schema, TableVersion } from "@tutti/dataset";
+import { inParallel } from "@tutti/stdx";
 import { withDeletedRows } from "../shared/first-files.ts";
 import type { AddFile, Metadata } from "./actions.ts";
 import { readDeletionVector } from "./deletion-vector.ts";
 import { dataTypeOf, fieldOf, fieldsOf, mappingModeOf, storedAsOf, storedNameOf } from "./delta-schema.ts";
 import { rowCountOf } from "./file-statistics.ts";
-import { mapRequests, pathOfUri } from "./log-files.ts";
+import { pathOfUri } from "./log-files.ts";
 import { mayMatch, type FileTest, type SkippingColumn } from "./skip-files.ts";
 
 /** The columns that identify a row: the index of its file in the list, and its position in that file. */
@@ -68,7 +69,7 @@ async function planScan(set: FileSet, { columns, filters, firstRows, signal }: S
   let paths: ReadonlySet<string> | undefined;
   return {
     ...(await withDeletedRows(files, firstRows, (some) =>
-      mapRequests(
+      inParallel(
         some,
         async ({ deletionVector }) => deletionVector && (await readDeletionVector(deletionVector, { root, signal })),
       ),

@@ -1,10 +1,10 @@
 // Finds the batches that a table has of a stream. A restore removes their rows, but keeps their `txn` actions.
 import type { WriteJob } from "@tutti/dataset";
-import { warnOnce } from "@tutti/stdx";
+import { inParallel, warnOnce } from "@tutti/stdx";
 import { isBatchWritten } from "../shared/is-batch-written.ts";
 import type { Action } from "./actions.ts";
 import { commitOf } from "./delta-log.ts";
-import { mapRequests, type TableAccess } from "./log-files.ts";
+import type { TableAccess } from "./log-files.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 type StreamAccess = TableAccess & { readonly queryId: string };
@@ -30,7 +30,7 @@ export async function keptBatches(latest: Snapshot | undefined, access: StreamAc
     if (ahead.length === 0) {
       const length = Math.min(latest.version - version + 1, version + 1, readAheadMax);
       const versions = Array.from({ length }, (_, index) => version - index);
-      ahead = [...(await mapRequests(versions, (one) => commitOf(latest, one, access)))];
+      ahead = [...(await inParallel(versions, (one) => commitOf(latest, one, access)))];
     }
     const actions = ahead.shift();
     if (actions === undefined) return { lastBatch, restoreVersion, isUncertain: true };

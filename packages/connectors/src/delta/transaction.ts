@@ -9,11 +9,12 @@ import {
   type WriteJob,
 } from "@tutti/dataset";
 import { storage } from "@tutti/dataset/tables";
+import { inParallel } from "@tutti/stdx";
 import type { AddFile, Metadata } from "./actions.ts";
 import type { DeltaLog } from "./delta-log.ts";
 import type { DeltaValue } from "./operation-options.ts";
 import { addFileOf, layoutOf, type FileLayout } from "./file-write.ts";
-import { mapRequests, pathOfUri } from "./log-files.ts";
+import { pathOfUri } from "./log-files.ts";
 import { openFiles, type FileSet } from "./scan-files.ts";
 import type { FileTest } from "./skip-files.ts";
 import type { Snapshot } from "./snapshot.ts";
@@ -133,7 +134,7 @@ export async function checkNewFiles({
   changeFiles,
 }: Transaction): Promise<void> {
   if (Date.now() - startedMs < fileRetentionMsOf(metadata)) return;
-  await mapRequests([...added, ...changeFiles], async ({ path }) => {
+  await inParallel([...added, ...changeFiles], async ({ path }) => {
     if ((await storage.stat(pathOfUri(root, path), { signal })) !== undefined) return;
     throw new DatasetError(
       "write-failed",
@@ -144,7 +145,7 @@ export async function checkNewFiles({
 
 /** Removes files that no commit names. Those that cannot be removed are left to `vacuum`. */
 export async function discardFiles(root: string, files: readonly AddFile[]): Promise<void> {
-  await mapRequests(files, ({ path }) => storage.remove(pathOfUri(root, path))).catch(() => undefined);
+  await inParallel(files, ({ path }) => storage.remove(pathOfUri(root, path))).catch(() => undefined);
 }
 
 /** Returns the parameters that describe a condition in the history. A column has no text. */

@@ -1,13 +1,13 @@
 import path from "node:path";
 import { unescape } from "node:querystring";
 import { storage, throwIfAborted } from "@tutti/dataset/tables";
-import { warnOnce } from "@tutti/stdx";
+import { inParallel, warnOnce } from "@tutti/stdx";
 import { invalidArgument } from "../shared/check-store-options.ts";
 import type { AddFile, RemoveFile } from "./actions.ts";
 import { readCheckpoint } from "./checkpoint.ts";
 import { fileOfVector } from "./deletion-vector.ts";
 import { commitOf, notATable } from "./delta-log.ts";
-import { commitTimeMs, mapRequests, pathOfUri, type TableAccess } from "./log-files.ts";
+import { commitTimeMs, pathOfUri, type TableAccess } from "./log-files.ts";
 import type { DeltaVacuumOptions } from "./operation-options.ts";
 import type { Snapshot } from "./snapshot.ts";
 import { checkWritable } from "./table-features.ts";
@@ -52,7 +52,7 @@ export async function vacuum(
   const isNeeded = testOf([...live, ...removed], root, names);
   const unused = names.filter((name) => !isNeeded(name));
   let doneCount = 0;
-  const expired = await mapRequests(unused, async (name) => {
+  const expired = await inParallel(unused, async (name) => {
     throwIfAborted(signal);
     const file = storage.join(root, name);
     const { kind, modifiedMs = 0 } = (await storage.stat(file, { signal })) ?? {};

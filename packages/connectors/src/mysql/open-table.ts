@@ -1,4 +1,5 @@
 import type { OpenTable, OpenTableOptions } from "@tutti/dataset";
+import { createMutex } from "@tutti/stdx";
 import { columnsOf, statusOf } from "./column-types.ts";
 import type { CheckedOptions } from "./mysql-options.ts";
 import { readRows } from "./read-rows.ts";
@@ -10,7 +11,7 @@ import { loginOf, openSession, type Session } from "./session.ts";
 class Snapshot {
   tableCount: number = 0;
   readonly session: Session;
-  #lastTurn: Promise<void> = Promise.resolve();
+  readonly #mutex = createMutex();
 
   constructor(session: Session) {
     this.session = session;
@@ -18,10 +19,7 @@ class Snapshot {
 
   /** Waits for the connection. Returns the function that ends the turn. */
   takeTurn(): Promise<() => void> {
-    const before = this.#lastTurn;
-    const { promise, resolve } = Promise.withResolvers<void>();
-    this.#lastTurn = promise;
-    return before.then(() => resolve);
+    return this.#mutex.acquire();
   }
 
   async use<T>(work: (session: Session) => Promise<T>): Promise<T> {

@@ -1,5 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { DatasetError, type TableQuery } from "@tutti/dataset";
+import { createMutex } from "@tutti/stdx";
 import type { Access } from "./connect.ts";
 import { isRepeatable } from "./server-error.ts";
 import { loginOf, openSession, rollBack, type Session } from "./session.ts";
@@ -38,7 +39,7 @@ export class QuerySnapshot {
   readonly #inputs: string[] = [];
   #tableCount: number = 0;
   #turnCount: number = 0;
-  #lastTurn: Promise<void> = Promise.resolve();
+  readonly #mutex = createMutex();
   #watch: NodeJS.Timeout | undefined;
 
   private constructor(session: Session) {
@@ -81,14 +82,11 @@ export class QuerySnapshot {
 
   /** Waits until the connection is free, and reserves it until `end`. */
   async take(): Promise<{ readonly session: Session; readonly end: () => void }> {
-    const previous = this.#lastTurn;
-    const { promise, resolve } = Promise.withResolvers<void>();
-    this.#lastTurn = promise;
     this.#turnCount += 1;
-    await previous;
+    const release = await this.#mutex.acquire();
     const end = (): void => {
       this.#turnCount -= 1;
-      resolve();
+      release();
     };
     return { session: this.#session, end };
   }

@@ -2,7 +2,7 @@ import { constants, fdatasync, write } from "node:fs";
 import { open, readFile, readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { makeDirectoryDurably, removeWithRetry, renameWithRetry, syncDirectory } from "@tutti/stdx/files";
-import { isError } from "@tutti/stdx";
+import { createMutex, isError } from "@tutti/stdx";
 import type { Disk, DiskFile, DiskReader } from "../ports/disk.ts";
 import { lockDirectory } from "./directory-lock.ts";
 import { isClaimName } from "./owner-claim.ts";
@@ -95,11 +95,11 @@ async function openReader(path: string): Promise<DiskReader | undefined> {
  */
 export function createFileDisk(directory: string): Disk {
   const pathOf = (name: string): string => join(directory, name);
-  /** Resolves when the space of all removed files is free. */
-  let freed: Promise<void> = Promise.resolve();
+  /** Has settled when the space of all removed files is free. */
+  const freeing = createMutex();
   return {
     list: async () => {
-      await freed;
+      await freeing.settled();
       await makeDirectoryDurably(directory);
       return (await readdir(directory)).filter((name) => !isClaimName(name));
     },
@@ -112,7 +112,7 @@ export function createFileDisk(directory: string): Disk {
     },
     openReader: (name) => openReader(pathOf(name)),
     open: async (name) => {
-      await freed;
+      await freeing.settled();
       const handle = await open(pathOf(name), constants.O_RDWR | constants.O_CREAT);
       const { fd } = handle;
       const file: DiskFile = {
@@ -146,13 +146,13 @@ export function createFileDisk(directory: string): Disk {
       try {
         await removeWithRetry(pathOf(name));
       } finally {
-        freed = freed.then(() => held?.close()).catch(() => undefined);
+        freeing.run(() => held?.close()).catch(() => undefined);
       }
     },
     syncDirectory: () => syncDirectory(directory),
     lock: async () => {
       const lock = await lockDirectory(directory);
-      return { release: () => freed.then(() => lock.release()) };
+      return { release: () => freeing.settled().then(() => lock.release()) };
     },
   };
 }

@@ -3,6 +3,7 @@ import { open, readFile, rm, stat } from "node:fs/promises";
 import { hostname } from "node:os";
 import { join } from "node:path";
 import { openLifeSocket } from "@tutti/link/sockets";
+import { createMutex } from "@tutti/stdx";
 import { renameWithRetry } from "@tutti/stdx/files";
 
 /** Time between two heartbeats of an owner. */
@@ -81,20 +82,20 @@ export async function makeClaim(directory: string): Promise<Claim> {
     throw thrown;
   }
   let beats = 0;
-  let beating: Promise<void> = Promise.resolve();
+  const heartbeats = createMutex();
   let timer: NodeJS.Timeout | undefined;
   return {
     id,
     own: async () => {
       await write(path, (beats += 1));
       timer = setInterval(() => {
-        beating = beating.then(() => write(path, (beats += 1))).catch(() => undefined);
+        heartbeats.run(() => write(path, (beats += 1))).catch(() => undefined);
       }, beatMs);
       timer.unref();
     },
     withdraw: async () => {
       clearInterval(timer);
-      await beating;
+      await heartbeats.settled();
       // The directory may have become read-only. The next owner then removes the files, as after a kill.
       await rm(path, { force: true }).catch(() => undefined);
       socket?.close();

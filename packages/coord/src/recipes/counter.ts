@@ -1,4 +1,4 @@
-import { showValue } from "@tutti/stdx";
+import { createMutex, showValue } from "@tutti/stdx";
 import type { CallOptions, Session } from "../client/session.ts";
 import { CoordError } from "../coord-error.ts";
 import { createMarked, newMark } from "../client/protected-create.ts";
@@ -60,12 +60,7 @@ export function createCounter(session: Session, path: string): Counter {
   checkSession("createCounter", session);
   let marker: Promise<Marker> | undefined;
   /** Writes of one object run one after the other, because the marker node has only the latest sequence number. */
-  let turn: Promise<unknown> = Promise.resolve();
-  const inTurn = <T>(run: () => Promise<T>): Promise<T> => {
-    const result = turn.then(run, run);
-    turn = result.catch(() => undefined);
-    return result;
-  };
+  const writes = createMutex();
   const ownMarker = async (): Promise<Marker> => {
     const current = await marker?.catch(() => undefined);
     // The marker node was deleted if its session has expired.
@@ -76,7 +71,7 @@ export function createCounter(session: Session, path: string): Counter {
   // An aborted write keeps its turn until its outcome is known.
   const write = (next: (value: bigint) => bigint | undefined, options: CallOptions): Promise<bigint | undefined> =>
     withLimits(options, { what: `counter ${path}`, session, isWrite: true }, (signal) =>
-      inTurn(async () => {
+      writes.run(async () => {
         for (;;) {
           throwIfAborted(signal, `counter ${path}`);
           const { value, version } = await read(session, path, { signal });
@@ -105,7 +100,7 @@ export function createCounter(session: Session, path: string): Counter {
         checked("counter.compareAndSet", options),
       )) !== undefined,
     close: (options = {}) => {
-      const removed = whileSessionLasts(session, () => inTurn(removeMarker));
+      const removed = whileSessionLasts(session, () => writes.run(removeMarker));
       return waitWithin(removed, checked("counter.close", options), `close counter ${path}`);
     },
   };

@@ -1,3 +1,4 @@
+import { inParallel } from "@tutti/stdx";
 import type { FileAccess, FileEntry } from "./file-access.ts";
 import type { Location } from "./location.ts";
 import { joinPath } from "./paths/join-path.ts";
@@ -38,9 +39,11 @@ export async function withListing<T>(root: ListingRoot, decide: (listing: Listin
       },
     });
     if (unlisted.size + unread.size === 0) return result;
-    await mapLimited([...unlisted], async (name) => directories.set(name, await entriesOf(root, name)));
-    await mapLimited([...unread], async (name) =>
-      texts.set(name, String(await readWhole(root.nameOf(pathIn(root, name))))),
+    await inParallel(unlisted, async (name) => directories.set(name, await entriesOf(root, name)), requestsMax);
+    await inParallel(
+      unread,
+      async (name) => texts.set(name, String(await readWhole(root.nameOf(pathIn(root, name))))),
+      requestsMax,
     );
   }
 }
@@ -48,22 +51,18 @@ export async function withListing<T>(root: ListingRoot, decide: (listing: Listin
 /** Lists a directory with the status of each file. Follows links, and skips entries that were removed meanwhile. */
 async function entriesOf({ files, path: root }: ListingRoot, name: string): Promise<readonly FileEntry[]> {
   const directory = name === "" ? root : pathIn({ files, path: root }, name);
-  const entries = await mapLimited(await files.list(directory), async (entry) => {
-    const isHiddenFile = entry.kind === "file" && /^[._]/.test(entry.name);
-    if (entry.status !== undefined || entry.kind === "directory" || isHiddenFile) return [entry];
-    return await files.look(pathIn({ files, path: directory }, entry.name)).then(
-      (status) => (status === undefined ? [] : [{ name: entry.name, kind: status.kind, status }]),
-      // The error matters only if the entry is selected. Then the reader looks again.
-      (): FileEntry[] => [{ name: entry.name, kind: "file" }],
-    );
-  });
+  const entries = await inParallel(
+    await files.list(directory),
+    async (entry) => {
+      const isHiddenFile = entry.kind === "file" && /^[._]/.test(entry.name);
+      if (entry.status !== undefined || entry.kind === "directory" || isHiddenFile) return [entry];
+      return await files.look(pathIn({ files, path: directory }, entry.name)).then(
+        (status) => (status === undefined ? [] : [{ name: entry.name, kind: status.kind, status }]),
+        // The error matters only if the entry is selected. Then the reader looks again.
+        (): FileEntry[] => [{ name: entry.name, kind: "file" }],
+      );
+    },
+    requestsMax,
+  );
   return entries.flat();
-}
-
-async function mapLimited<T, R>(items: readonly T[], work: (item: T) => Promise<R>): Promise<readonly R[]> {
-  const results: R[] = [];
-  for (let first = 0; first < items.length; first += requestsMax) {
-    results.push(...(await Promise.all(items.slice(first, first + requestsMax).map(work))));
-  }
-  return results;
 }

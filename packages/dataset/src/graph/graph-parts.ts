@@ -1,3 +1,4 @@
+import { createMutex } from "@tutti/stdx";
 import { keepingCallSite } from "../base/job-label.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import { createRdd } from "../rdd/create-rdd.ts";
@@ -75,7 +76,7 @@ export async function describeParts(
     if (vertexCount === 0) throw noRows(isComplete);
   };
   const states = new Set<string>();
-  let last: Promise<unknown> = Promise.resolve();
+  const mutex = createMutex();
   return {
     host,
     partCount,
@@ -87,8 +88,7 @@ export async function describeParts(
     valuesKey,
     async compute(options) {
       // Algorithms that start at the same time share the partitions.
-      const running = keepingCallSite(() => last.then(() => computeMissing(options)));
-      last = running.catch(() => undefined);
+      const running = keepingCallSite(() => mutex.run(() => computeMissing(options)));
       await running;
     },
     states,

@@ -1,5 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { warnOnce } from "@tutti/stdx";
+import { waitAtMost } from "@tutti/stdx/timers";
 import type { TopicLog, RecordReader, RecordRange } from "./topic-log.ts";
 
 /** Minimum time between two commits. */
@@ -29,7 +30,7 @@ export class GroupCommits {
   async close(): Promise<void> {
     this.#closing.abort();
     const closed = Promise.resolve(this.#running).then(() => this.#closeReader());
-    await Promise.race([closed, delay(closeMsMax, undefined, { ref: false })]);
+    await waitAtMost(closed, closeMsMax, { unref: true });
   }
 
   async #run(): Promise<void> {

@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { setTimeout as delay } from "node:timers/promises";
+import { waitAtMost } from "@tutti/stdx/timers";
 import { throwIfAborted, untilAborted } from "../base/aborted.ts";
 import { DatasetError, asMaybeApplied } from "../base/dataset-error.ts";
 import { shorten } from "../base/shorten.ts";
@@ -59,7 +59,11 @@ async function writeRecords(frame: AnyFrame, options: KafkaWriteOptions): Promis
     await untilAborted(() => writing, signal);
   } catch (thrown) {
     if (isCommitting) return await writing;
-    await Promise.race([writing.catch(() => undefined), delay(abortMsMax, undefined, { ref: false })]);
+    await waitAtMost(
+      writing.catch(() => undefined),
+      abortMsMax,
+      { unref: true },
+    );
     givenUp.abort();
     throw thrown;
   }

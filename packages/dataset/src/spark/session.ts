@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { setMaxListeners } from "node:events";
-import { setTimeout as delay } from "node:timers/promises";
 import type { MessageInitShape } from "@bufbuild/protobuf";
+import { waitAtMost } from "@tutti/stdx/timers";
 import { DatasetError } from "../base/dataset-error.ts";
 import { throwIfAborted } from "../base/aborted.ts";
 import type { Channel } from "./channel.ts";
@@ -122,12 +122,7 @@ export function createSession({ channel, sessionId, userId, clientType, reconnec
       closing.abort();
       await last;
       if (sessionId === undefined && serverId !== "") send((some) => client.releaseSession(some));
-      const timer = new AbortController();
-      await Promise.race([
-        Promise.all(sent),
-        delay(closingMs, undefined, { signal: timer.signal }).catch(() => undefined),
-      ]);
-      timer.abort();
+      await waitAtMost(Promise.all(sent), closingMs);
       channel.close();
     },
   };

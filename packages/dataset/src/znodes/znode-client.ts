@@ -75,7 +75,7 @@ export function hasCode(thrown: unknown, code: string): boolean {
 }
 
 /** How many nodes are read at once. */
-const readsMax = 64;
+export const readsMax: number = 64;
 
 /** Reads a node. undefined: it does not exist. */
 export async function findNode(client: ZnodeClient, path: string): Promise<ZnodeData | undefined> {
@@ -85,14 +85,6 @@ export async function findNode(client: ZnodeClient, path: string): Promise<Znode
     if (hasCode(thrown, "no-node")) return undefined;
     throw thrown;
   }
-}
-
-/** Calls `read` for each item, for a limited number at once. */
-export async function mapReads<T, R>(items: readonly T[], read: (item: T) => Promise<R>): Promise<R[]> {
-  const all: R[] = [];
-  for (let first = 0; first < items.length; first += readsMax)
-    all.push(...(await Promise.all(items.slice(first, first + readsMax).map(read))));
-  return all;
 }
 
 /** Repeats a write whose reply was lost with its connection. The write must be harmless if it is applied twice. */

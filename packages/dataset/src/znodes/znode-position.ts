@@ -1,6 +1,7 @@
 // Decides which children of a node a query has read. docs/contributing/formats.md has the reasons.
+import { inParallel } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
-import { findNode, hasCode, mapReads, markerName, type ZnodeClient, type ZnodeData } from "./znode-client.ts";
+import { findNode, hasCode, markerName, readsMax, type ZnodeClient, type ZnodeData } from "./znode-client.ts";
 
 /** A child, and its data. */
 export type Child = readonly [name: string, node: ZnodeData];
@@ -164,10 +165,14 @@ export function advance({ position, children, completeZxid }: Unread, count: num
 
 /** Returns the children that exist, oldest first. */
 async function readChildren(client: ZnodeClient, path: string, names: readonly string[]): Promise<readonly Child[]> {
-  const found = await mapReads(names.toSorted(), async (name): Promise<readonly Child[]> => {
-    const node = await findNode(client, childPath(path, name));
-    return node === undefined || isMarker(name, node) ? [] : [[name, node]];
-  });
+  const found = await inParallel(
+    names.toSorted(),
+    async (name): Promise<readonly Child[]> => {
+      const node = await findNode(client, childPath(path, name));
+      return node === undefined || isMarker(name, node) ? [] : [[name, node]];
+    },
+    readsMax,
+  );
   return found.flat().sort(([, left], [, right]) => Number(left.stat.mzxid - right.stat.mzxid));
 }
 

@@ -1,6 +1,7 @@
 // Turns the rows of a batch into the operations of transactions.
+import { inParallel } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
-import { findNode, mapReads, markerName, type ZnodeClient, type ZnodeTransaction } from "./znode-client.ts";
+import { findNode, markerName, readsMax, type ZnodeClient, type ZnodeTransaction } from "./znode-client.ts";
 
 /** The new state of a child. Without `data`, the child is stale. */
 export interface ChildWrite {
@@ -42,10 +43,14 @@ function receiptPath(path: string, name: string): string {
 /** Returns the names of the children for which the query has a receipt. */
 export async function readReceipts({ client, path, receiptOwner }: WriteTarget): Promise<readonly string[]> {
   const names = await client.children(`${path}/${markerName}`);
-  const own = await mapReads(names, async (name) => {
-    const receipt = await findNode(client, `${path}/${markerName}/${name}`);
-    return new TextDecoder().decode(receipt?.data) === receiptOwner ? [decodeURIComponent(name)] : [];
-  });
+  const own = await inParallel(
+    names,
+    async (name) => {
+      const receipt = await findNode(client, `${path}/${markerName}/${name}`);
+      return new TextDecoder().decode(receipt?.data) === receiptOwner ? [decodeURIComponent(name)] : [];
+    },
+    readsMax,
+  );
   return own.flat();
 }
 

@@ -1,5 +1,6 @@
 import { setTimeout } from "node:timers/promises";
 import type { Worker } from "node:worker_threads";
+import { waitAtMost } from "@tutti/stdx/timers";
 import { stopFunction } from "./stop-function.ts";
 import {
   beatWord,
@@ -40,10 +41,7 @@ export async function endThread(worker: Worker, words: ThreadWords, askToRetire:
   worker.unref();
   askToRetire();
   const ended = retire(worker, words);
-  if (!isIdle) return;
-  const waiting = new AbortController();
-  await Promise.race([ended, setTimeout(drainMsMax, undefined, { signal: waiting.signal })]);
-  waiting.abort();
+  if (isIdle) await waitAtMost(ended, drainMsMax);
 }
 
 /** The next thread would have to import the same modules, so ending this one would let no call ever succeed. */

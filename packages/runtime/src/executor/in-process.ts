@@ -1,6 +1,7 @@
 import { tmpdir } from "node:os";
-import { setImmediate, setTimeout } from "node:timers/promises";
+import { setImmediate } from "node:timers/promises";
 import { assert, checkOptions } from "@tutti/stdx";
+import { waitAtMost } from "@tutti/stdx/timers";
 import type { CallTimes } from "../calls/call-times.ts";
 import { createInProcessCalls } from "../calls/in-process-calls.ts";
 import { checkClosuresWherePossible } from "../shipping/closure/check-where-possible.ts";
@@ -128,7 +129,7 @@ function openLane(job: JobGraph, store: BlockStore, state: InProcessState): Lane
       if (running.size === 0) return;
       // A task that waits for ever cannot be stopped from here, so its job stops waiting for it.
       const stopped = Promise.allSettled(running.values());
-      await Promise.race([stopped, setTimeout(stopGraceMs, undefined, { ref: false })]);
+      await waitAtMost(stopped, stopGraceMs, { unref: true });
       for (const task of running.keys()) state.release(task);
     },
   };

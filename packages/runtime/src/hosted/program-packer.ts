@@ -4,6 +4,7 @@ import { pathToFileURL } from "node:url";
 import { readFile } from "node:fs/promises";
 import { buffer } from "node:stream/consumers";
 import { isDeepStrictEqual } from "node:util";
+import { createMutex } from "@tutti/stdx";
 import { checkModuleFile } from "../executor/module-file.ts";
 import { fileEntry } from "../shipping/project/archive-entries.ts";
 import type { PackedProject } from "../shipping/project/bundle.ts";
@@ -32,7 +33,7 @@ export function createProgramPacker(
   const root = project.root ?? rootAround(main) ?? main;
   let packed: Imports = { modules: state.setup, loaderUrls: [options.entry] };
   let current: { readonly key: string; readonly program: HostedProgram } | undefined;
-  let last: Promise<unknown> = Promise.resolve();
+  const mutex = createMutex();
 
   const pack: ProgramPacker = async (imports, platform) => {
     snapshot.bundleFor(imports);
@@ -69,11 +70,7 @@ export function createProgramPacker(
     return current.program;
   };
 
-  return (imports, platform) => {
-    const packing = last.then(() => pack(imports, platform));
-    last = packing.catch(() => undefined);
-    return packing;
-  };
+  return (imports, platform) => mutex.run(() => pack(imports, platform));
 }
 
 /** Leaves out the declarations, maps and tests of Tutti. */

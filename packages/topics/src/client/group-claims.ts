@@ -1,4 +1,4 @@
-import { createBackoff, deadlineSignal } from "@tutti/stdx";
+import { createBackoff, createMutex, deadlineSignal } from "@tutti/stdx";
 import type { MemberRequest } from "../core/group.ts";
 import { hasCode, TopicsError, type TopicsErrorCode } from "../topics-error.ts";
 import { type Backend, beginCall, type CallScope, type Positions, positionsOf, type StoredOffset } from "./backend.ts";
@@ -26,8 +26,8 @@ export class GroupClaims implements ClaimOwner {
   /** True if a claim was lost since the last assignment. */
   hasLoss = false;
   /** Commits run one at a time, so that an older offset cannot replace a newer one. */
-  #committing: Promise<unknown> = Promise.resolve();
-  #changing: Promise<unknown> = Promise.resolve();
+  readonly #commits = createMutex();
+  readonly #changes = createMutex();
 
   constructor(backend: Backend, options: MembershipOptions, membership: GroupMembership) {
     this.backend = backend;
@@ -62,13 +62,11 @@ export class GroupClaims implements ClaimOwner {
 
   /** Runs changes of the membership one after the other. */
   inTurn<T>(change: () => Promise<T>): Promise<T> {
-    const turn = this.#changing.then(change);
-    this.#changing = turn.catch(() => undefined);
-    return turn;
+    return this.#changes.run(change);
   }
 
   settled(): Promise<unknown> {
-    return this.#committing;
+    return this.#commits.settled();
   }
 
   /** The claims that have an offset to commit. */
@@ -80,7 +78,7 @@ export class GroupClaims implements ClaimOwner {
 
   /** Commits what is done. Returns the reason if the member may not. */
   commit(membership: GroupMembership = this.#membership): Promise<TopicsErrorCode | undefined> {
-    const committing = this.#committing.then(async () => {
+    return this.#commits.run(async () => {
       const offsets = new Map(this.uncommitted.map((claim) => [claim, claim.doneOffset as number]));
       if (offsets.size === 0) return undefined;
       // A server would accept the commit of no member for an empty group.
@@ -96,8 +94,6 @@ export class GroupClaims implements ClaimOwner {
       }
       return undefined;
     });
-    this.#committing = committing.catch(() => undefined);
-    return committing;
   }
 
   /** Returns the offsets of the group. Rejects with `unstable-offsets` while a transaction of another claim has one. */

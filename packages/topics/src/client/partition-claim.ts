@@ -1,3 +1,4 @@
+import { createMutex, type Mutex } from "@tutti/stdx";
 import type { MemberRequest } from "../core/group.ts";
 import type { Backend } from "./backend.ts";
 
@@ -24,7 +25,7 @@ export class PartitionClaim {
   doubtfulOffset = -1;
   isLost = false;
   /** The offsets of transactions are added one at a time. */
-  turn: Promise<unknown> = Promise.resolve();
+  readonly mutex: Mutex = createMutex();
 
   constructor(owner: ClaimOwner, partition: number, start: number, storedOffset: number | undefined) {
     this.owner = owner;

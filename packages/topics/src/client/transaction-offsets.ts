@@ -61,9 +61,7 @@ export async function addRecordOffset(
       throw thrown;
     }
   };
-  const added = claim.turn.then(() => (isFenced ? claim.owner.asMember(claim, next.offset, add) : add(noMember)));
-  claim.turn = added.catch(() => undefined);
-  await added;
+  await claim.mutex.run(() => (isFenced ? claim.owner.asMember(claim, next.offset, add) : add(noMember)));
   return (outcome) => {
     claim.pendingCount -= 1;
     if (outcome !== "aborted") claim.doubtfulOffset = outcome === "unknown" ? claim.heldOffset : -1;

@@ -1,3 +1,4 @@
+import { createMutex } from "@tutti/stdx";
 import { withMaybeApplied } from "./maybe-applied.ts";
 import { hasCode, TopicsError } from "../topics-error.ts";
 import type { Backend, ProducerChannel } from "./backend.ts";
@@ -22,7 +23,7 @@ export async function openTransactionalProducer(
   let producer = await backend.openProducer(transactionalId, timeoutMs);
   /** True after a transaction whose end is not stored. */
   let isOpen = false;
-  let turn: Promise<unknown> = Promise.resolve();
+  const mutex = createMutex();
   let aborting: Promise<void> | undefined;
   const abort = (): Promise<void> =>
     (aborting ??= producer
@@ -58,11 +59,7 @@ export async function openTransactionalProducer(
     }
   };
   return {
-    transact: (steps) => {
-      const next = turn.then(() => run(steps));
-      turn = next.catch(() => undefined);
-      return next;
-    },
+    transact: (steps) => mutex.run(() => run(steps)),
   };
 }
 

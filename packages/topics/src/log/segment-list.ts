@@ -1,3 +1,4 @@
+import { createMutex } from "@tutti/stdx";
 import type { StoredPartitionState } from "../core/partition-state.ts";
 import { batchHeaderBytes, readHeader } from "../core/record-batch.ts";
 import type { LogDirectory } from "../ports/log-files.ts";
@@ -14,7 +15,8 @@ export class SegmentList {
   #segments: Segment[];
   /** First offset that readers may see. */
   startOffset: number;
-  #restructuring: Promise<void> = Promise.resolve();
+  /** Runs changes of sealed segments one after the other. */
+  readonly #restructuring = createMutex();
 
   private constructor(directory: LogDirectory, segments: Segment[], startOffset: number) {
     this.#directory = directory;
@@ -96,7 +98,7 @@ export class SegmentList {
 
   /** Deletes the records before an offset. Whole segments free their space at once. */
   deleteBefore(offset: number): Promise<void> {
-    return this.#restructure(async () => {
+    return this.#restructuring.run(async () => {
       if (offset <= this.startOffset && (this.#segments[1]?.baseOffset ?? Infinity) > offset) return;
       this.startOffset = Math.max(offset, this.startOffset);
       await writeChecked(this.#directory, startOffsetName, String(this.startOffset));
@@ -112,19 +114,12 @@ export class SegmentList {
     });
   }
 
-  /** Runs changes of sealed segments one after the other. */
-  #restructure(run: () => Promise<void>): Promise<void> {
-    const change = this.#restructuring.then(run);
-    this.#restructuring = change.catch(() => undefined);
-    return change;
-  }
-
   /**
    * Replaces neighbours among the sealed segments by one. `fill` writes its batches, in the order of their offsets. After a
    * crash either the old segments are there, or the new one.
    */
   replace(sources: readonly Segment[], fill: (target: Segment) => Promise<void>): Promise<void> {
-    return this.#restructure(async () => {
+    return this.#restructuring.run(async () => {
       const [first] = sources;
       const index = first === undefined ? -1 : this.#segments.indexOf(first);
       const state = await sources.at(-1)?.storedState(this.#directory);
@@ -138,7 +133,7 @@ export class SegmentList {
 
   /** Resolves when no change of sealed segments is in progress. */
   settled(): Promise<void> {
-    return this.#restructuring;
+    return this.#restructuring.settled();
   }
 
   async close(): Promise<void> {

@@ -1,4 +1,4 @@
-import { showValue } from "@tutti/stdx";
+import { createMutex, showValue } from "@tutti/stdx";
 import type { ProducerChannel } from "../client/backend.ts";
 import type { PendingBatch } from "../client/build-batches.ts";
 import { checkGroupName, invalidOptions } from "../client/option-checks.ts";
@@ -59,19 +59,13 @@ class RemoteProducer implements ProducerChannel {
   /** Partitions that calls wait for. One request adds them all. */
   readonly #wanted: TopicPartition[] = [];
   /** Calls run one after the other, so that records keep their order. */
-  #turn: Promise<unknown> = Promise.resolve();
+  readonly #mutex = createMutex();
 
   constructor(parts: ProducerParts, identity: ProducerIdentity) {
     this.#parts = parts;
     this.#identity = identity;
     this.#transaction = { ...identity, transactionalId: parts.transactionalId };
     this.#sender = new RecordSender({ ...parts, transaction: this.#transaction });
-  }
-
-  #inTurn(run: () => Promise<void>): Promise<void> {
-    const turn = this.#turn.then(run, run);
-    this.#turn = turn;
-    return turn;
   }
 
   #atCoordinator(what: string, call: (node: ServerNode, deadline: Deadline) => Promise<void>): Promise<void> {
@@ -83,7 +77,7 @@ class RemoteProducer implements ProducerChannel {
 
   addPartitions(places: readonly TopicPartition[]): Promise<void> {
     this.#wanted.push(...places);
-    return this.#inTurn(async () => {
+    return this.#mutex.run(async () => {
       const keyOf = ({ topic, partition }: TopicPartition): string => `partition ${topic}:${partition}`;
       const all = new Map([...this.#wanted.splice(0), ...places].map((place) => [keyOf(place), place]));
       const fresh = [...all.values()].filter((place) => !this.#added.has(keyOf(place)));
@@ -107,7 +101,7 @@ class RemoteProducer implements ProducerChannel {
 
   addOffset({ group, topic, partition, offset, metadata }: PendingOffset, member: MemberRequest): Promise<void> {
     const { cluster } = this.#parts;
-    return this.#inTurn(async () => {
+    return this.#mutex.run(async () => {
       checkGroupName("transaction.commitRecord", group);
       if (!this.#added.has(`group ${group}`)) {
         await this.#atCoordinator("extending", async (node, deadline) =>
@@ -152,9 +146,11 @@ class RemoteProducer implements ProducerChannel {
 
   async abort(): Promise<ProducerChannel> {
     // Some versions of Kafka fence a producer that asks for a new epoch while its transaction is open.
-    await this.#inTurn(() => this.#end(false)).catch((thrown: unknown) => {
-      if (thrown instanceof TopicsError && thrown.code === "connection-lost") throw thrown;
-    });
+    await this.#mutex
+      .run(() => this.#end(false))
+      .catch((thrown: unknown) => {
+        if (thrown instanceof TopicsError && thrown.code === "connection-lost") throw thrown;
+      });
     return openRemoteProducer(this.#parts, this.#identity);
   }
 }

@@ -1,3 +1,4 @@
+import { createMutex } from "@tutti/stdx";
 import { temporalCastMacros } from "../dialect/temporal-casts.ts";
 import { macros } from "../functions/macros.ts";
 import { stableMathMacros } from "../functions/stable-math.ts";
@@ -26,7 +27,7 @@ export function macrosOf(sql: string): readonly string[] {
 export class MacroCatalog {
   readonly #run: (sql: string) => Promise<void>;
   readonly #created: Set<string> = new Set();
-  #lastCreation: Promise<unknown> = Promise.resolve();
+  readonly #creations = createMutex();
 
   /** `run` needs a connection that no query interrupts. */
   constructor(run: (sql: string) => Promise<void>) {
@@ -37,9 +38,7 @@ export class MacroCatalog {
   async provide(sql: string): Promise<void> {
     const names = macrosOf(sql);
     if (names.every((name) => this.#created.has(name))) return;
-    const creation = this.#lastCreation.then(() => this.#create(names));
-    this.#lastCreation = creation.catch(() => undefined);
-    await creation;
+    await this.#creations.run(() => this.#create(names));
   }
 
   async #create(names: readonly string[]): Promise<void> {

@@ -1,3 +1,4 @@
+import { inParallel } from "@tutti/stdx";
 import { throwIfAborted } from "../../base/aborted.ts";
 import type { QueryRun } from "../../frame/session/frame-engine.ts";
 import type { Split } from "../../frame/tables/table-source.ts";
@@ -29,17 +30,14 @@ export async function loadSplits(store: SplitStore, load: SplitLoad): Promise<vo
     onProgress?.({ share, rowsDone, rowsTotal: Math.max(rowsEstimated, rowsDone) });
   };
   const timer = onProgress && setInterval(report, reportEveryMs);
-  const left = splits[Symbol.iterator]();
-  const work = async (): Promise<void> => {
-    for (const { part } of left) {
-      if (rowsDone >= limit || scope.signal.aborted) return;
-      await store.load(part, { scope, onRows: (count) => (rowsDone += count) >= limit });
-      splitsDone += 1;
-    }
+  const loadSplit = async ({ part }: (typeof splits)[number]): Promise<void> => {
+    if (rowsDone >= limit || scope.signal.aborted) return;
+    await store.load(part, { scope, onRows: (count) => (rowsDone += count) >= limit });
+    splitsDone += 1;
   };
   // The first split usually has enough rows for a limit.
   const workerCount = limit === Infinity ? concurrency : 1;
-  await Promise.all(Array.from({ length: workerCount }, () => work().catch((thrown: unknown) => failed.abort(thrown))));
+  await inParallel(splits, (split) => loadSplit(split).catch((thrown: unknown) => failed.abort(thrown)), workerCount);
   clearInterval(timer);
   throwIfAborted(outer.signal);
   failed.signal.throwIfAborted();

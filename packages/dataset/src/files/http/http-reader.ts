@@ -1,3 +1,4 @@
+import { createMutex } from "@tutti/stdx";
 import type { DatasetError } from "../../base/dataset-error.ts";
 import type { FileReader } from "../file-access.ts";
 import { bodyOf, type HttpStream } from "./http-client.ts";
@@ -21,7 +22,7 @@ export interface HttpSource extends RangeSource {
 export function createHttpReader(source: HttpSource): FileReader {
   let hasRanges: boolean | undefined;
   let whole: WholeBody | undefined;
-  let last: Promise<unknown> = Promise.resolve();
+  const mutex = createMutex();
 
   const request = createRangeRequest(source);
   const mayContinue = (breakCount: number): boolean => source.hasExactTags && breakCount < breaksMax;
@@ -70,9 +71,7 @@ export function createHttpReader(source: HttpSource): FileReader {
     },
     async read(position, length) {
       if (hasRanges === true) return await readRange(position, length);
-      const turn = last.then(() => readInTurn(position, length));
-      last = turn.catch(() => undefined);
-      return await turn;
+      return await mutex.run(() => readInTurn(position, length));
     },
     close() {
       whole?.close();

@@ -1,4 +1,4 @@
-import { warnOnce } from "@tutti/stdx";
+import { createMutex, warnOnce } from "@tutti/stdx";
 import type { QueryScope } from "../../base/query-scope.ts";
 import { callWith } from "../../plan/analyze/resolve-call.ts";
 import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
@@ -39,7 +39,7 @@ export class KeptResults {
   readonly #current: Map<string, KeptResult> = new Map();
   /** By id, until they are dropped. */
   readonly #all: Map<string, KeptResult> = new Map();
-  #lastDrop: Promise<void> = Promise.resolve();
+  readonly #drops = createMutex();
 
   constructor(host: FrameHost, rows: AttachedRows) {
     this.#host = host;
@@ -171,12 +171,10 @@ export class KeptResults {
   /** Drops run in turn, because two drops of one table conflict. */
   #drop(results: readonly KeptResult[]): Promise<void> {
     if (results.length === 0) return Promise.resolve();
-    const dropping = this.#lastDrop.then(async () => {
+    return this.#drops.run(async () => {
       const ids = results.filter(({ id, work }) => this.#all.has(id) && work.done).map(({ id }) => id);
       if (ids.length > 0) await (await this.#host.loadedEngine())?.drop(ids);
       for (const { id } of results) this.#all.delete(id);
     });
-    this.#lastDrop = dropping.catch(() => undefined);
-    return dropping;
   }
 }

@@ -2,6 +2,7 @@ import { randomUUID } from "node:crypto";
 import { hostname } from "node:os";
 import { setTimeout as delay } from "node:timers/promises";
 import type { Liveness } from "@tutti/link/sockets";
+import { createMutex } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { entryName, isRemote, locate } from "../../files/location.ts";
 import { openNumberedFiles } from "../../files/numbered-files.ts";
@@ -68,12 +69,12 @@ export async function takeLease(checkpoint: string, isAlive: () => boolean): Pro
     throw thrown;
   }
 
-  let beating = Promise.resolve();
+  const heartbeats = createMutex();
   const beat = (text: string): Promise<void> =>
-    (beating = beating
-      .then(() => writeWhole(entryName(owners, `${last + 1}.beat`), text))
+    heartbeats
+      .run(() => writeWhole(entryName(owners, `${last + 1}.beat`), text))
       // Without heartbeats the query can be replaced, which `check` reports.
-      .catch(() => undefined));
+      .catch(() => undefined);
   const release = async (): Promise<void> => {
     clearInterval(timer);
     if (!ownLeases.delete(holder.token)) return;

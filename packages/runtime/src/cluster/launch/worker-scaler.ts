@@ -1,3 +1,4 @@
+import { createMutex } from "@tutti/stdx";
 import { RuntimeError } from "../../runtime-error.ts";
 import { awaitLauncher } from "./await-workers.ts";
 import type { LaunchedWorkers } from "./launcher.ts";
@@ -24,7 +25,7 @@ export function createWorkerScaler(
 ): WorkerScaler {
   let wantedCount = firstCount;
   const waits = new Set<{ readonly count: number; readonly end: () => void }>();
-  let requests: Promise<unknown> = Promise.resolve();
+  const requests = createMutex();
   let closed: Promise<void> | undefined;
   const checkOpen = (): void => {
     if (closed !== undefined) throw new RuntimeError("executor-closed", "cannot scale: the executor is closed");
@@ -33,7 +34,7 @@ export function createWorkerScaler(
     async scale(count) {
       const { promise: ended, resolve: end } = Promise.withResolvers<void>();
       const wait = { count, end };
-      const request = requests.then(async () => {
+      const request = requests.run(async () => {
         checkOpen();
         await launched.scale(count);
         wantedCount = count;
@@ -41,22 +42,20 @@ export function createWorkerScaler(
         for (const earlier of waits) if (earlier.count > count) earlier.end();
         waits.add(wait);
       });
-      requests = request.catch(() => undefined);
       await awaitLauncher("scale", request, timeoutMs);
       await untilWorkers(count, ended).finally(() => waits.delete(wait));
       checkOpen();
     },
     wantedCount: () => wantedCount,
     async repeat() {
-      const request = requests.then(() => (closed === undefined ? launched.scale(wantedCount) : undefined));
-      requests = request.catch(() => undefined);
+      const request = requests.run(() => (closed === undefined ? launched.scale(wantedCount) : undefined));
       await awaitLauncher("scale", request, timeoutMs);
     },
     close() {
       for (const { end } of waits) end();
       return (closed ??= awaitLauncher(
         "close",
-        requests.then(() => launched.close()),
+        requests.settled().then(() => launched.close()),
         timeoutMs,
       ));
     },

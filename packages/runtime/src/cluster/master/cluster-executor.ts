@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
-import { setTimeout as delay } from "node:timers/promises";
 import { listenForLinks } from "@tutti/link";
-import { checkNumber, checkOptions, kinds, type OptionNames, showValue, warnOnce, withLogger } from "@tutti/stdx";
+import { checkNumber, checkOptions, kinds, showValue, warnOnce, withLogger, type OptionNames } from "@tutti/stdx";
+import { waitAtMost } from "@tutti/stdx/timers";
 import { createJobEmitter } from "../../executor/job-emitter.ts";
 import type { SentFunction } from "../../calls/function-table.ts";
 import { createExecutorFrom } from "../../executor/base-executor.ts";
@@ -148,7 +148,7 @@ async function openClusterExecutor(options: ClusterExecutorOptions): Promise<Clu
     admission.close();
     supervisor?.close();
     pool.rejectWaiting(new RuntimeError("executor-closed", "the executor was closed"));
-    await Promise.race([disposeValues(pool), delay(disposeMsMax + 1_000, undefined, { ref: false })]);
+    await waitAtMost(disposeValues(pool), disposeMsMax + 1_000, { unref: true });
     pool.close();
     await Promise.all([server.close(), scaler?.close()]);
   };

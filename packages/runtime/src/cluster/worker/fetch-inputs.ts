@@ -1,6 +1,6 @@
 import { closeSync, openSync, writeSync } from "node:fs";
 import path from "node:path";
-import { formatAddress } from "@tutti/stdx";
+import { formatAddress, inParallel } from "@tutti/stdx";
 import type { StoredBlock } from "../../executor/stored-block.ts";
 import { RuntimeError } from "../../runtime-error.ts";
 import { chunksOf } from "../wire/channel.ts";
@@ -141,11 +141,7 @@ async function fetchPortions(
   };
   try {
     const into = (file = openSync(intoPath, "w"));
-    const waiting = portions.values();
-    const fetchMany = async (): Promise<void> => {
-      for (const portion of waiting) await fetchOne(into, portion);
-    };
-    await Promise.all(Array.from({ length: Math.min(fetchesMax, portions.length) }, fetchMany));
+    await inParallel(portions, (portion) => fetchOne(into, portion), fetchesMax);
     if (failure !== undefined) throw failure;
   } catch (thrown) {
     throw new RuntimeError("spill-failed", `cannot write ${intoPath}: ${String(thrown)}`, { cause: thrown });

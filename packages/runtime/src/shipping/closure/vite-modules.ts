@@ -4,6 +4,7 @@ import { createRequire } from "node:module";
 import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { runInThisContext } from "node:vm";
+import { createMutex } from "@tutti/stdx";
 import type { CompiledModule, CompiledModules } from "./graph.ts";
 import { markedUrl } from "./vite-stacks.ts";
 
@@ -17,7 +18,7 @@ export const viteHead: RegExp = /^['"]use strict['"];\s*async \(([^)]*__vite_ssr
 const evaluated = new Map<string, { readonly exports: Exports; failure?: { readonly thrown: unknown } }>();
 
 /** Graphs load one after another, so that an unfinished module is always a part of a cycle. */
-let lastLoad: Promise<unknown> = Promise.resolve();
+const loads = createMutex();
 
 /** True if Node.js could not find, compile or link a module. None of its code has run then. */
 export function isLoadError(thrown: unknown): boolean {
@@ -51,9 +52,7 @@ export function importCompiled(url: string, modules: CompiledModules, importNati
       return await evaluate(specifier, compiled, load);
     }
   };
-  const loading = lastLoad.then(() => load(url, url));
-  lastLoad = loading.catch(() => undefined);
-  return loading;
+  return loads.run(() => load(url, url));
 }
 
 async function evaluate(url: string, { source, imports }: CompiledModule, load: Import): Promise<Exports> {

@@ -1,5 +1,5 @@
 import { createSecureContext, createServer, type Server, type TlsOptions } from "node:tls";
-import { checkNumber, checkOptions, isError, kinds, type OptionNames, showValue } from "@tutti/stdx";
+import { checkNumber, checkOptions, createMutex, isError, kinds, showValue, type OptionNames } from "@tutti/stdx";
 import { invalidOptions } from "../../client/option-checks.ts";
 import { ClientLogin, type LoginListener, type LoginRules } from "./client-login.ts";
 import type { PendingLimits } from "./pending-connections.ts";
@@ -92,7 +92,7 @@ async function loginRulesOf(sasl: ServerSasl): Promise<LoginRules> {
 /** Returns the logins of a port, whose users can be replaced. */
 function loginsOf(first: LoginRules): Pick<Security, "beginLogin" | "reloadUsers"> {
   let rules = first;
-  let reloading: Promise<unknown> = Promise.resolve();
+  const reloads = createMutex();
   const sockets = new Map<ClientLogin, LoginListener["socket"]>();
   return {
     beginLogin(listener) {
@@ -104,13 +104,11 @@ function loginsOf(first: LoginRules): Pick<Security, "beginLogin" | "reloadUsers
       return login;
     },
     reloadUsers(users) {
-      const reloaded = reloading.then(async () => {
+      return reloads.run(async () => {
         rules = await loginRulesOf({ users, mechanisms: first.mechanisms });
         // A login in progress would be checked against the old users.
         for (const [{ user }, socket] of sockets) if (user === undefined || !rules.users.has(user)) socket.destroy();
       });
-      reloading = reloaded.catch(() => undefined);
-      return reloaded;
     },
   };
 }

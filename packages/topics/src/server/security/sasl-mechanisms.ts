@@ -1,5 +1,6 @@
 // The server's side of PLAIN (RFC 4616) and SCRAM (RFC 5802). An unknown user causes the same work and responses as a wrong password.
 import { randomBytes, timingSafeEqual } from "node:crypto";
+import { createMutex } from "@tutti/stdx";
 import {
   deriveKeys,
   digest,
@@ -26,7 +27,7 @@ export type Users = ReadonlyMap<string, UserKeys>;
 const malformed: SaslStep = { kind: "rejected", user: undefined };
 const decoySecret = randomBytes(32);
 /** Passwords are checked one at a time, so that strangers cannot fill the thread pool, which the files need, too. */
-let lastDerivation: Promise<unknown> = Promise.resolve();
+const derivations = createMutex();
 
 /** Returns keys that no password has. The salt of a name is constant, as that of a real user is. */
 function decoyKeys(name: string): UserKeys {
@@ -48,8 +49,7 @@ async function checkPlain(users: Users, token: string, signal: AbortSignal): Pro
   const [actingAs, user = "", password, ...rest] = token.split("\0");
   if (password === undefined || rest.length > 0 || (actingAs !== "" && actingAs !== user)) return malformed;
   const { keys, rejected } = findKeys(users, user);
-  const deriving = lastDerivation.then(() => (signal.aborted ? undefined : deriveKeys("sha256", password, keys)));
-  lastDerivation = deriving.catch(() => undefined);
+  const deriving = derivations.run(() => (signal.aborted ? undefined : deriveKeys("sha256", password, keys)));
   const { storedKey } = (await deriving) ?? {};
   if (storedKey === undefined) return rejected;
   return timingSafeEqual(storedKey, keys.sha256.storedKey) ? { kind: "accepted", token: "", user } : rejected;

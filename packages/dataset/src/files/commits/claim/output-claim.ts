@@ -1,4 +1,5 @@
 import { randomUUID } from "node:crypto";
+import { createMutex } from "@tutti/stdx";
 import { DatasetError } from "../../../base/dataset-error.ts";
 import { writeIf } from "../../buckets/conditional-write.ts";
 import type { ObjectService } from "../../buckets/object-service.ts";
@@ -122,7 +123,7 @@ function holdClaim(
   const name = claimOf(output);
   let { state, tag } = first;
   let renewedMs = performance.now();
-  let last: Promise<void> = Promise.resolve();
+  const writes = createMutex();
 
   const write = async (next: OutputState): Promise<void> => {
     const startMs = performance.now();
@@ -134,11 +135,7 @@ function holdClaim(
     [tag, state, renewedMs] = [written, next, startMs];
   };
   /** Writes take turns, because each one needs the tag of the one before. */
-  const inTurn = async (next?: OutputState): Promise<void> => {
-    const turn = last.then(() => write(next ?? state));
-    last = turn.catch(() => undefined);
-    await turn;
-  };
+  const inTurn = (next?: OutputState): Promise<void> => writes.run(() => write(next ?? state));
   const timer = setInterval(() => {
     // A failure shows in `check`.
     inTurn().catch(() => undefined);
@@ -162,7 +159,7 @@ function holdClaim(
     async release() {
       clearInterval(timer);
       try {
-        await last;
+        await writes.settled();
         check();
         await service.removeIf(name, tag).catch(async (thrown: unknown) => {
           if (!isDenied(thrown)) throw thrown;
