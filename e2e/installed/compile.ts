@@ -13,7 +13,6 @@ export function compile(
     noEmit: true,
     customConditions: [],
     declaration: false,
-    isolatedDeclarations: false,
     typeRoots: [path.join(root, "node_modules/@types")],
     ...options,
   };

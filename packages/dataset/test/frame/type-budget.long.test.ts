@@ -51,7 +51,6 @@ async function instantiationsOf(compiler: string, source: string): Promise<numbe
   const config = path.join(folder, `tsconfig-${name}.json`);
   const compilerOptions = {
     noEmit: true,
-    isolatedDeclarations: false,
     declaration: false,
     rewriteRelativeImportExtensions: false,
     allowImportingTsExtensions: true,

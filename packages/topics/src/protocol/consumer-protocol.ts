@@ -4,20 +4,8 @@ import { type ByTopic, byTopic, type Codec, data, int16, int32, list, record, te
 
 // The members of a group exchange these through the server, which does not read them.
 
-interface Subscription {
-  readonly version: number;
-  readonly topics: readonly string[];
-  readonly userData: Uint8Array;
-}
-
-interface Assignment {
-  readonly version: number;
-  readonly topics: readonly ByTopic<number>[];
-  readonly userData: Uint8Array;
-}
-
-const subscription: Codec<Subscription> = record<Subscription>({ version: int16, topics: list(text), userData: data });
-const assignment: Codec<Assignment> = record<Assignment>({ version: int16, topics: byTopic(int32), userData: data });
+const subscription = record({ version: int16, topics: list(text), userData: data });
+const assignment = record({ version: int16, topics: byTopic(int32), userData: data });
 const form = { version: 0, isFlexible: false };
 const noData = new Uint8Array(0);
 
