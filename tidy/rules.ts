@@ -157,9 +157,6 @@ function syntaxFindings(source: ts.SourceFile): Finding[] {
   const visit = (node: ts.Node): void => {
     if (ts.isExportDeclaration(node) && node.exportClause === undefined) add(node, "exports", "name what you export");
     if (ts.isExportAssignment(node)) add(node, "exports", "no default export: a name is found, a default is guessed");
-    if (ts.isEnumDeclaration(node)) add(node, "syntax", "no enum: a union of literals");
-    if (ts.isModuleDeclaration(node) && node.name.kind === ts.SyntaxKind.Identifier)
-      add(node, "syntax", "no namespace");
     if (ts.isVariableDeclarationList(node) && (node.flags & ts.NodeFlags.Using) !== 0) {
       add(node, "syntax", "no `using` in sources: Node.js 22 runs them as they stand; try and finally");
     }

@@ -43,8 +43,6 @@ describe("tidy finds", () => {
     ["a reader that lists by itself", "packages/dataset/src/rdd/a.ts", "place.files.list(name);", "scope"],
     ["a warning without a code", edge, 'process.emitWarning("a");', "scope"],
     ["a deadline of its own", edge, "setTimeout(end, options.timeoutMs);", "scope"],
-    ["an enum", edge, "export enum A { B }", "syntax"],
-    ["a namespace", edge, "export namespace A { export const b = 1; }", "syntax"],
     ["a declaration that Node.js 22 cannot parse", edge, "using a = b();", "syntax"],
     ["the same, awaited", edge, "await using a = b();", "syntax"],
     ["a class that is an emitter", edge, "class A extends EventEmitter {}", "syntax"],

@@ -48,11 +48,11 @@ function connected(address: LinkAddress, options: ResolvedLinkOptions, signal?: 
   });
 }
 
+const retryMsMax = 1000;
+
 export interface KeepOptions {
-  /** Pause after a failed attempt. Doubles up to `retryMsMax`. Default 25. */
+  /** Pause after a failed attempt. Doubles up to one second. Default 25. */
   readonly retryMsMin?: number;
-  /** Default 1 000. */
-  readonly retryMsMax?: number;
   /** Pause before the first attempt. Default 0. */
   readonly firstMs?: number;
   /** Checked before each attempt. Returns false if no link is needed. Default: always connects. */
@@ -70,7 +70,7 @@ export async function keepDialing(
   keep: KeepOptions,
   signal: AbortSignal,
 ): Promise<void> {
-  const { retryMsMin = 25, retryMsMax = 1000, firstMs = 0, mayDial, onLink, onFailure } = keep;
+  const { retryMsMin = 25, firstMs = 0, mayDial, onLink, onFailure } = keep;
   const { host } = resolveLinkOptions(options);
   let retryMs = retryMsMin;
   if (firstMs > 0) await pause(host, firstMs, signal);

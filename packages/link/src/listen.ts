@@ -5,6 +5,9 @@ import { LinkError } from "./link-error.ts";
 import type { SocketServerOptions, LinkAddress, SocketServer, LinkSocket } from "./link-host.ts";
 import { resolveLinkOptions, type LinkOptions, type ResolvedLinkOptions } from "./link-options.ts";
 
+/** Maximum number of handshakes in progress. Further connections are closed at once. */
+const pendingMax = 256;
+
 export interface ListenOptions extends LinkOptions {
   /** Returns why a peer is refused; the peer gets this text, too. Default: accepts all peers. */
   readonly admit?: Admit;
@@ -12,8 +15,6 @@ export interface ListenOptions extends LinkOptions {
   readonly onLink: (link: Link) => void;
   /** Called if a connection did not become a link, for logs. */
   readonly onFailure?: (error: LinkError, remoteName: string) => void;
-  /** Maximum number of handshakes in progress. Further connections are closed at once. Default 256. */
-  readonly pendingMax?: number;
 }
 
 export interface LinkServer extends Pick<SocketServer, "reloadTls"> {
@@ -24,7 +25,7 @@ export interface LinkServer extends Pick<SocketServer, "reloadTls"> {
 
 /** Listens for peers. Port 0 selects a free port. */
 export async function listenForLinks(address: LinkAddress, options: ListenOptions): Promise<LinkServer> {
-  const { admit, onLink, onFailure, pendingMax = 256, ...rest } = options;
+  const { admit, onLink, onFailure, ...rest } = options;
   const resolved = resolveLinkOptions(rest);
   const pending = new Set<LinkSocket>();
   const onSocket = (socket: LinkSocket): void => {

@@ -20,7 +20,6 @@ export abstract class SimVictim implements Victim {
   #isTrusted = false;
   /** True if its disk was damaged on purpose and not checked since. */
   #isDamaged = false;
-  #damageCount = 0;
 
   constructor(options: VictimOptions) {
     this.id = options.id;
@@ -43,11 +42,6 @@ export abstract class SimVictim implements Victim {
 
   get isTrusted(): boolean {
     return this.#isTrusted && !this.#isDamaged;
-  }
-
-  /** Number of times that its disk was damaged. */
-  get damageCount(): number {
-    return this.#damageCount;
   }
 
   get pendingWrites(): number {
@@ -98,7 +92,6 @@ export abstract class SimVictim implements Victim {
   /** Marks the disk as damaged from outside. */
   damaged(): void {
     this.#isDamaged = true;
-    this.#damageCount += 1;
   }
 
   /** Returns the state that would be recovered if the power failed now. */

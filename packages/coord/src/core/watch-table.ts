@@ -38,14 +38,6 @@ class WatchMap {
     return this.#count;
   }
 
-  get pathCount(): number {
-    return this.#byPath.size;
-  }
-
-  get watcherCount(): number {
-    return this.#byWatcher.size;
-  }
-
   entries(): IterableIterator<[string, ReadonlyMap<WatcherId, number>]> {
     return this.#byPath[Symbol.iterator]();
   }
