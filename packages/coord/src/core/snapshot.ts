@@ -1,5 +1,5 @@
 import { CoordError } from "../coord-error.ts";
-import { type Codec, bytes, int, long, record, text, vector } from "../protocol/codec.ts";
+import { bytes, int, long, record, text, vector } from "../protocol/codec.ts";
 import { JuteReader } from "../protocol/jute-reader.ts";
 import { JuteWriter } from "../protocol/jute-writer.ts";
 import { DataTree } from "./data-tree.ts";
@@ -18,13 +18,6 @@ interface SavedSession extends Attachment {
   readonly sessionId: bigint;
 }
 
-interface SavedHead {
-  readonly magic: number;
-  readonly version: number;
-  readonly lastZxid: bigint;
-  readonly sessions: readonly SavedSession[];
-}
-
 /** Size of the chunks of a snapshot. A function is called for each chunk. */
 export type ChunkBytes = number | (() => number);
 
@@ -33,7 +26,7 @@ const magic = 0x54_43_53_4e;
 const formatVersion = 1;
 
 const sessionCodec = record<SavedSession>({ sessionId: long, timeoutMs: int, password: bytes, serverId: int });
-const headCodec: Codec<SavedHead> = record<SavedHead>({
+const headCodec = record({
   magic: int,
   version: int,
   lastZxid: long,

@@ -10,15 +10,7 @@ import type { WriteOp, WriteRequest } from "./write-request.ts";
 type OwnOp = Extract<WriteOp, { type: keyof typeof ownOpcodes }>;
 type ClientOp = Exclude<WriteOp, OwnOp>;
 
-interface Head {
-  readonly serverId: number;
-  readonly sessionId: bigint;
-  readonly xid: number;
-  readonly ids: readonly Id[];
-  readonly opcode: number;
-}
-
-const head = record<Head>({
+const head = record({
   serverId: int,
   sessionId: long,
   xid: int,
@@ -41,15 +33,15 @@ const ownTypes: ReadonlyMap<number, OwnOp["type"]> = new Map(
   Object.entries(ownOpcodes).map(([type, opcode]) => [opcode, type as OwnOp["type"]]),
 );
 
-const session = record<{ timeoutMs: number; password: Uint8Array }>({ timeoutMs: int, password: bytes });
+const session = record({ timeoutMs: int, password: bytes });
 
 const ownOps: { readonly [K in OwnOp["type"]]: Codec<Omit<Extract<OwnOp, { type: K }>, "type">> } = {
   createSession: session,
   attachSession: session,
   malformedMulti: record<object>({}),
-  reap: record<{ path: string }>({ path: text }),
-  publishServers: record<{ servers: string }>({ servers: text }),
-  expireSession: record<{ openedZxid: bigint }>({ openedZxid: long }),
+  reap: record({ path: text }),
+  publishServers: record({ servers: text }),
+  expireSession: record({ openedZxid: long }),
 };
 
 function isOwnOp(op: WriteOp): op is OwnOp {

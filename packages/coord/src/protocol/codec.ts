@@ -9,6 +9,9 @@ export interface Codec<T> {
   read(reader: JuteReader): T;
 }
 
+/** The type of the values of a codec. */
+export type ValueOf<C> = C extends Codec<infer T> ? T : never;
+
 export const bool: Codec<boolean> = {
   bytesMin: 1,
   write: (writer, value) => writer.bool(value),
@@ -77,7 +80,7 @@ export function vector<T>(element: Codec<T>): Codec<readonly T[]> {
 }
 
 /** A record: its fields in the given order, without anything between them. */
-export function record<T extends object>(fields: { readonly [K in keyof T]-?: Codec<T[K]> }): Codec<T> {
+export function record<T extends object>(fields: { readonly [K in keyof T]-?: Codec<T[K]> }): Codec<Readonly<T>> {
   const entries = Object.entries(fields) as [keyof T, Codec<T[keyof T]>][];
   return {
     bytesMin: entries.reduce((sum, [, field]) => sum + field.bytesMin, 0),

@@ -1,5 +1,5 @@
 import { CoordError } from "../coord-error.ts";
-import { bool, type Codec, int, record } from "./codec.ts";
+import { bool, type Codec, int, record, type ValueOf } from "./codec.ts";
 import type { JuteReader } from "./jute-reader.ts";
 import { createFlags, opcodes, requestTypeOf } from "./opcodes.ts";
 import { createRequestCodec, createTtlRequestCodec, pathVersionRequestCodec } from "./request-records.ts";
@@ -37,13 +37,8 @@ export interface MultiReadRequest {
 }
 
 /** Header of each entry in a multi. `done` marks the end. */
-export interface MultiHeader {
-  readonly type: number;
-  readonly done: boolean;
-  readonly err: number;
-}
-
-export const multiHeaderCodec: Codec<MultiHeader> = record<MultiHeader>({ type: int, done: bool, err: int });
+export const multiHeaderCodec = record({ type: int, done: bool, err: int });
+type MultiHeader = ValueOf<typeof multiHeaderCodec>;
 
 /** The last header of every multi request and response. */
 export const multiEnd: MultiHeader = { type: -1, done: true, err: -1 };

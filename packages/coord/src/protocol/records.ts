@@ -1,4 +1,4 @@
-import { bool, buffer, type Codec, int, long, looseText, record, text } from "./codec.ts";
+import { bool, buffer, type Codec, int, long, looseText, record, text, type ValueOf } from "./codec.ts";
 
 /** One entry of an ACL. */
 export interface Acl {
@@ -45,24 +45,6 @@ export interface Stat {
   readonly pzxid: bigint;
 }
 
-export interface RequestHeader {
-  readonly xid: number;
-  readonly opcode: number;
-}
-
-export interface ReplyHeader {
-  readonly xid: number;
-  readonly zxid: bigint;
-  readonly err: number;
-}
-
-/** Body of a notification. It follows a `ReplyHeader` with xid -1. */
-export interface WatcherEvent {
-  readonly type: number;
-  readonly state: number;
-  readonly path: string;
-}
-
 export interface ConnectRequest {
   readonly protocolVersion: number;
   readonly lastZxidSeen: bigint;
@@ -82,9 +64,9 @@ export interface ConnectResponse {
   readonly readOnly?: boolean | undefined;
 }
 
-export const aclCodec: Codec<Acl> = record<Acl>({ perms: int, scheme: looseText, id: looseText });
+export const aclCodec = record<Acl>({ perms: int, scheme: looseText, id: looseText });
 
-export const statCodec: Codec<Stat> = record<Stat>({
+export const statCodec = record<Stat>({
   czxid: long,
   mzxid: long,
   ctime: long,
@@ -98,9 +80,15 @@ export const statCodec: Codec<Stat> = record<Stat>({
   pzxid: long,
 });
 
-export const requestHeaderCodec: Codec<RequestHeader> = record<RequestHeader>({ xid: int, opcode: int });
-export const replyHeaderCodec: Codec<ReplyHeader> = record<ReplyHeader>({ xid: int, zxid: long, err: int });
-export const watcherEventCodec: Codec<WatcherEvent> = record<WatcherEvent>({ type: int, state: int, path: text });
+export const requestHeaderCodec = record({ xid: int, opcode: int });
+export type RequestHeader = ValueOf<typeof requestHeaderCodec>;
+
+export const replyHeaderCodec = record({ xid: int, zxid: long, err: int });
+export type ReplyHeader = ValueOf<typeof replyHeaderCodec>;
+
+/** Body of a notification. It follows a `ReplyHeader` with xid -1. */
+export const watcherEventCodec = record({ type: int, state: int, path: text });
+export type WatcherEvent = ValueOf<typeof watcherEventCodec>;
 
 /** Old clients and servers do not send this last byte. */
 const optionalReadOnly: Codec<boolean | undefined> = {
@@ -111,7 +99,7 @@ const optionalReadOnly: Codec<boolean | undefined> = {
   read: (reader) => (reader.remaining > 0 ? bool.read(reader) : undefined),
 };
 
-export const connectRequestCodec: Codec<ConnectRequest> = record<ConnectRequest>({
+export const connectRequestCodec = record<ConnectRequest>({
   protocolVersion: int,
   lastZxidSeen: long,
   timeoutMs: int,
@@ -120,7 +108,7 @@ export const connectRequestCodec: Codec<ConnectRequest> = record<ConnectRequest>
   readOnly: optionalReadOnly,
 });
 
-export const connectResponseCodec: Codec<ConnectResponse> = record<ConnectResponse>({
+export const connectResponseCodec = record<ConnectResponse>({
   protocolVersion: int,
   timeoutMs: int,
   sessionId: long,

@@ -1,66 +1,40 @@
-import { bool, buffer, type Codec, int, long, record, text, vector } from "./codec.ts";
-import { type Acl, aclCodec } from "./records.ts";
-
-export interface CreateRequest {
-  readonly path: string;
-  readonly data: Uint8Array | null;
-  readonly acl: readonly Acl[];
-  readonly flags: number;
-}
-
-export interface CreateTtlRequest extends CreateRequest {
-  readonly ttlMs: bigint;
-}
-
-export interface PathRequest {
-  readonly path: string;
-}
-
-export interface PathVersionRequest {
-  readonly path: string;
-  /** -1 matches any version. */
-  readonly version: number;
-}
-
-export interface ReadRequest {
-  readonly path: string;
-  readonly watch: boolean;
-}
-
-export interface SetDataRequest {
-  readonly path: string;
-  readonly data: Uint8Array | null;
-  readonly version: number;
-}
+import { bool, buffer, int, long, record, text, vector, type ValueOf } from "./codec.ts";
+import { aclCodec } from "./records.ts";
 
 const acls = vector(aclCodec);
 
-export const createRequestCodec: Codec<CreateRequest> = record<CreateRequest>({
+export const createRequestCodec = record({
   path: text,
   data: buffer,
   acl: acls,
   flags: int,
 });
+export type CreateRequest = ValueOf<typeof createRequestCodec>;
 
-export const createTtlRequestCodec: Codec<CreateTtlRequest> = record<CreateTtlRequest>({
+export const createTtlRequestCodec = record({
   path: text,
   data: buffer,
   acl: acls,
   flags: int,
   ttlMs: long,
 });
+export type CreateTtlRequest = ValueOf<typeof createTtlRequestCodec>;
 
-export const pathRequestCodec: Codec<PathRequest> = record<PathRequest>({ path: text });
+export const pathRequestCodec = record({ path: text });
 
-export const pathVersionRequestCodec: Codec<PathVersionRequest> = record<PathVersionRequest>({
+export const pathVersionRequestCodec = record({
   path: text,
+  /** -1 matches any version. */
   version: int,
 });
+export type PathVersionRequest = ValueOf<typeof pathVersionRequestCodec>;
 
-export const readRequestCodec: Codec<ReadRequest> = record<ReadRequest>({ path: text, watch: bool });
+export const readRequestCodec = record({ path: text, watch: bool });
+export type ReadRequest = ValueOf<typeof readRequestCodec>;
 
-export const setDataRequestCodec: Codec<SetDataRequest> = record<SetDataRequest>({
+export const setDataRequestCodec = record({
   path: text,
   data: buffer,
   version: int,
 });
+export type SetDataRequest = ValueOf<typeof setDataRequestCodec>;

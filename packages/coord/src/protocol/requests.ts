@@ -1,110 +1,47 @@
 import { CoordError } from "../coord-error.ts";
-import { buffer, type Codec, int, long, looseText, record, text, ustring, vector } from "./codec.ts";
+import { buffer, type Codec, int, long, looseText, record, text, ustring, vector, type ValueOf } from "./codec.ts";
 import { multiReadRequestCodec, multiRequestCodec } from "./multi-request.ts";
-import type { MultiRequest, MultiReadRequest } from "./multi-request.ts";
 import { createRequestCodec, createTtlRequestCodec, pathRequestCodec } from "./request-records.ts";
 import { pathVersionRequestCodec, readRequestCodec, setDataRequestCodec } from "./request-records.ts";
-import type { CreateRequest, CreateTtlRequest, PathRequest, PathVersionRequest } from "./request-records.ts";
-import type { ReadRequest, SetDataRequest } from "./request-records.ts";
 import type { JuteReader } from "./jute-reader.ts";
 import { JuteWriter } from "./jute-writer.ts";
 import { opcodes, type RequestType } from "./opcodes.ts";
-import { type Acl, aclCodec, requestHeaderCodec } from "./records.ts";
-
-export interface SetAclRequest {
-  readonly path: string;
-  readonly acl: readonly Acl[];
-  /** Compared with aversion. */
-  readonly version: number;
-}
-
-export interface ReconfigRequest {
-  readonly joining: string | null;
-  readonly leaving: string | null;
-  readonly newMembers: string | null;
-  readonly curConfigId: bigint;
-}
-
-export interface WatcherTypeRequest {
-  readonly path: string;
-  readonly watcherType: number;
-}
-
-export interface AuthRequest {
-  readonly authType: number;
-  readonly scheme: string;
-  readonly auth: Uint8Array | null;
-}
-
-export interface SetWatchesRequest {
-  readonly relativeZxid: bigint;
-  readonly data: readonly string[];
-  readonly exist: readonly string[];
-  readonly child: readonly string[];
-}
-
-export interface SetWatches2Request extends SetWatchesRequest {
-  readonly persistent: readonly string[];
-  readonly persistentRecursive: readonly string[];
-}
-
-export interface AddWatchRequest {
-  readonly path: string;
-  readonly mode: number;
-}
-
-export interface SaslRequest {
-  readonly token: Uint8Array | null;
-}
-
-export interface GetEphemeralsRequest {
-  readonly prefixPath: string;
-}
+import { aclCodec, requestHeaderCodec } from "./records.ts";
 
 export type EmptyRecord = Readonly<Record<never, never>>;
 
-/** Request bodies by request type. */
-export interface RequestBodies {
-  create: CreateRequest;
-  create2: CreateRequest;
-  createContainer: CreateRequest;
-  createTtl: CreateTtlRequest;
-  delete: PathVersionRequest;
-  deleteContainer: PathRequest;
-  exists: ReadRequest;
-  getData: ReadRequest;
-  setData: SetDataRequest;
-  getAcl: PathRequest;
-  setAcl: SetAclRequest;
-  getChildren: ReadRequest;
-  getChildren2: ReadRequest;
-  sync: PathRequest;
-  check: PathVersionRequest;
-  multi: MultiRequest;
-  multiRead: MultiReadRequest;
-  reconfig: ReconfigRequest;
-  checkWatches: WatcherTypeRequest;
-  removeWatches: WatcherTypeRequest;
-  auth: AuthRequest;
-  setWatches: SetWatchesRequest;
-  setWatches2: SetWatches2Request;
-  addWatch: AddWatchRequest;
-  sasl: SaslRequest;
-  getEphemerals: GetEphemeralsRequest;
-  getAllChildrenNumber: PathRequest;
-  whoAmI: EmptyRecord;
-  ping: EmptyRecord;
-  closeSession: EmptyRecord;
-}
-
-/** Any request, distinguished by `type`. */
-export type Request = { [K in RequestType]: { readonly type: K } & RequestBodies[K] }[RequestType];
-
-const empty: Codec<EmptyRecord> = record<EmptyRecord>({});
+const empty = record<EmptyRecord>({});
 const paths = vector(text);
-const watcherType: Codec<WatcherTypeRequest> = record<WatcherTypeRequest>({ path: text, watcherType: int });
+const watcherType = record({ path: text, watcherType: int });
 
-const bodies: { readonly [K in RequestType]: Codec<RequestBodies[K]> } = {
+const setWatches2Request = record({
+  relativeZxid: long,
+  data: paths,
+  exist: paths,
+  child: paths,
+  persistent: paths,
+  persistentRecursive: paths,
+});
+export type SetWatches2Request = ValueOf<typeof setWatches2Request>;
+
+const setWatchesRequest = record({ relativeZxid: long, data: paths, exist: paths, child: paths });
+export type SetWatchesRequest = ValueOf<typeof setWatchesRequest>;
+
+const authRequest = record({ authType: int, scheme: looseText, auth: buffer });
+export type AuthRequest = ValueOf<typeof authRequest>;
+
+const reconfigRequest = record({ joining: ustring, leaving: ustring, newMembers: ustring, curConfigId: long });
+export type ReconfigRequest = ValueOf<typeof reconfigRequest>;
+
+const setAclRequest = record({
+  path: text,
+  acl: vector(aclCodec),
+  /** Compared with aversion. */
+  version: int,
+});
+export type SetAclRequest = ValueOf<typeof setAclRequest>;
+
+const bodies = {
   create: createRequestCodec,
   create2: createRequestCodec,
   createContainer: createRequestCodec,
@@ -115,34 +52,33 @@ const bodies: { readonly [K in RequestType]: Codec<RequestBodies[K]> } = {
   getData: readRequestCodec,
   setData: setDataRequestCodec,
   getAcl: pathRequestCodec,
-  setAcl: record<SetAclRequest>({ path: text, acl: vector(aclCodec), version: int }),
+  setAcl: setAclRequest,
   getChildren: readRequestCodec,
   getChildren2: readRequestCodec,
   sync: pathRequestCodec,
   check: pathVersionRequestCodec,
   multi: multiRequestCodec,
   multiRead: multiReadRequestCodec,
-  reconfig: record<ReconfigRequest>({ joining: ustring, leaving: ustring, newMembers: ustring, curConfigId: long }),
+  reconfig: reconfigRequest,
   checkWatches: watcherType,
   removeWatches: watcherType,
-  auth: record<AuthRequest>({ authType: int, scheme: looseText, auth: buffer }),
-  setWatches: record<SetWatchesRequest>({ relativeZxid: long, data: paths, exist: paths, child: paths }),
-  setWatches2: record<SetWatches2Request>({
-    relativeZxid: long,
-    data: paths,
-    exist: paths,
-    child: paths,
-    persistent: paths,
-    persistentRecursive: paths,
-  }),
-  addWatch: record<AddWatchRequest>({ path: text, mode: int }),
-  sasl: record<SaslRequest>({ token: buffer }),
-  getEphemerals: record<GetEphemeralsRequest>({ prefixPath: looseText }),
+  auth: authRequest,
+  setWatches: setWatchesRequest,
+  setWatches2: setWatches2Request,
+  addWatch: record({ path: text, mode: int }),
+  sasl: record({ token: buffer }),
+  getEphemerals: record({ prefixPath: looseText }),
   getAllChildrenNumber: pathRequestCodec,
   whoAmI: empty,
   ping: empty,
   closeSession: empty,
-};
+} satisfies Record<RequestType, unknown>;
+
+/** Request bodies by request type. */
+export type RequestBodies = { [K in RequestType]: ValueOf<(typeof bodies)[K]> };
+
+/** Any request, distinguished by `type`. */
+export type Request = { [K in RequestType]: { readonly type: K } & RequestBodies[K] }[RequestType];
 
 /** Encodes a request as a frame. */
 export function encodeRequest(xid: number, request: Request): Uint8Array {

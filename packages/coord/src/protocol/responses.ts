@@ -1,58 +1,11 @@
-import { buffer, type Codec, int, looseText, record, text, ustring, vector } from "./codec.ts";
+import { buffer, type Codec, int, looseText, record, text, ustring, vector, type ValueOf } from "./codec.ts";
 import { JuteReader } from "./jute-reader.ts";
 import { JuteWriter } from "./jute-writer.ts";
-import { type MultiResponse, multiResponseCodec } from "./multi-response.ts";
+import { multiResponseCodec } from "./multi-response.ts";
 import { type RequestType, stateSyncConnected, xids } from "./opcodes.ts";
-import { type Acl, aclCodec, replyHeaderCodec, statCodec, watcherEventCodec } from "./records.ts";
-import type { ReplyHeader, Stat, WatcherEvent } from "./records.ts";
+import { aclCodec, replyHeaderCodec, statCodec, watcherEventCodec } from "./records.ts";
+import type { ReplyHeader, WatcherEvent } from "./records.ts";
 import type { EmptyRecord } from "./requests.ts";
-
-export interface PathResponse {
-  readonly path: string;
-}
-
-export interface PathStatResponse {
-  readonly path: string;
-  readonly stat: Stat;
-}
-
-export interface StatResponse {
-  readonly stat: Stat;
-}
-
-export interface DataResponse {
-  readonly data: Uint8Array | null;
-  readonly stat: Stat;
-}
-
-export interface AclResponse {
-  readonly acl: readonly Acl[];
-  readonly stat: Stat;
-}
-
-export interface ChildrenResponse {
-  readonly children: readonly string[];
-}
-
-export interface Children2Response extends ChildrenResponse {
-  readonly stat: Stat;
-}
-
-export interface TokenResponse {
-  readonly token: Uint8Array | null;
-}
-
-export interface ErrorResponse {
-  readonly err: number;
-}
-
-export interface EphemeralsResponse {
-  readonly ephemerals: readonly string[];
-}
-
-export interface ChildrenNumberResponse {
-  readonly totalNumber: number;
-}
 
 /** One identity in the reply to whoAmI, without its secret part. */
 export interface ClientInfo {
@@ -62,52 +15,14 @@ export interface ClientInfo {
   readonly user: string | null;
 }
 
-export interface WhoAmIResponse {
-  readonly clientInfo: readonly ClientInfo[];
-}
+const empty = record<EmptyRecord>({});
+const path = record({ path: text });
+const pathStat = record({ path: text, stat: statCodec });
+const stat = record({ stat: statCodec });
+const data = record({ data: buffer, stat: statCodec });
+const clientInfo = record<ClientInfo>({ authScheme: looseText, user: ustring });
 
-/** Response bodies by request type. They follow a reply header with err 0. */
-export interface ResponseBodies {
-  create: PathResponse;
-  create2: PathStatResponse;
-  createContainer: PathStatResponse;
-  createTtl: PathStatResponse;
-  delete: EmptyRecord;
-  deleteContainer: EmptyRecord;
-  exists: StatResponse;
-  getData: DataResponse;
-  setData: StatResponse;
-  getAcl: AclResponse;
-  setAcl: StatResponse;
-  getChildren: ChildrenResponse;
-  getChildren2: Children2Response;
-  sync: PathResponse;
-  check: EmptyRecord;
-  multi: MultiResponse;
-  multiRead: MultiResponse;
-  reconfig: DataResponse;
-  checkWatches: EmptyRecord;
-  removeWatches: EmptyRecord;
-  auth: EmptyRecord;
-  setWatches: EmptyRecord;
-  setWatches2: EmptyRecord;
-  addWatch: ErrorResponse;
-  sasl: TokenResponse;
-  getEphemerals: EphemeralsResponse;
-  getAllChildrenNumber: ChildrenNumberResponse;
-  whoAmI: WhoAmIResponse;
-  ping: EmptyRecord;
-  closeSession: EmptyRecord;
-}
-
-const empty: Codec<EmptyRecord> = record<EmptyRecord>({});
-const path: Codec<PathResponse> = record<PathResponse>({ path: text });
-const pathStat: Codec<PathStatResponse> = record<PathStatResponse>({ path: text, stat: statCodec });
-const stat: Codec<StatResponse> = record<StatResponse>({ stat: statCodec });
-const data: Codec<DataResponse> = record<DataResponse>({ data: buffer, stat: statCodec });
-const clientInfo: Codec<ClientInfo> = record<ClientInfo>({ authScheme: looseText, user: ustring });
-
-const bodies: { readonly [K in RequestType]: Codec<ResponseBodies[K]> } = {
+const bodies = {
   create: path,
   create2: pathStat,
   createContainer: pathStat,
@@ -117,10 +32,10 @@ const bodies: { readonly [K in RequestType]: Codec<ResponseBodies[K]> } = {
   exists: stat,
   getData: data,
   setData: stat,
-  getAcl: record<AclResponse>({ acl: vector(aclCodec), stat: statCodec }),
+  getAcl: record({ acl: vector(aclCodec), stat: statCodec }),
   setAcl: stat,
-  getChildren: record<ChildrenResponse>({ children: vector(text) }),
-  getChildren2: record<Children2Response>({ children: vector(text), stat: statCodec }),
+  getChildren: record({ children: vector(text) }),
+  getChildren2: record({ children: vector(text), stat: statCodec }),
   sync: path,
   check: empty,
   multi: multiResponseCodec,
@@ -131,14 +46,17 @@ const bodies: { readonly [K in RequestType]: Codec<ResponseBodies[K]> } = {
   auth: empty,
   setWatches: empty,
   setWatches2: empty,
-  addWatch: record<ErrorResponse>({ err: int }),
-  sasl: record<TokenResponse>({ token: buffer }),
-  getEphemerals: record<EphemeralsResponse>({ ephemerals: vector(text) }),
-  getAllChildrenNumber: record<ChildrenNumberResponse>({ totalNumber: int }),
-  whoAmI: record<WhoAmIResponse>({ clientInfo: vector(clientInfo) }),
+  addWatch: record({ err: int }),
+  sasl: record({ token: buffer }),
+  getEphemerals: record({ ephemerals: vector(text) }),
+  getAllChildrenNumber: record({ totalNumber: int }),
+  whoAmI: record({ clientInfo: vector(clientInfo) }),
   ping: empty,
   closeSession: empty,
-};
+} satisfies Record<RequestType, unknown>;
+
+/** Response bodies by request type. They follow a reply header with err 0. */
+export type ResponseBodies = { [K in RequestType]: ValueOf<(typeof bodies)[K]> };
 
 /** Any response, distinguished by the type of its request. */
 export type Response = { [K in RequestType]: { readonly type: K } & ResponseBodies[K] }[RequestType];

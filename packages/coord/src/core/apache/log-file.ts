@@ -1,5 +1,5 @@
 import { CoordError } from "../../coord-error.ts";
-import { bool, buffer, type Codec, int, long, record, text, vector } from "../../protocol/codec.ts";
+import { bool, buffer, int, long, record, text, vector } from "../../protocol/codec.ts";
 import { JuteReader } from "../../protocol/jute-reader.ts";
 import { type Acl, aclCodec } from "../../protocol/records.ts";
 import { containerKind, persistentKind, type ZnodeKind } from "../znode-kind.ts";
@@ -60,45 +60,31 @@ const types = {
   error: -1,
 } as const;
 
-interface TxnHead {
-  readonly sessionId: bigint;
-  readonly cxid: number;
-  readonly zxid: bigint;
-  readonly timeMs: bigint;
-  readonly type: number;
-}
-
-const txnHead = record<TxnHead>({ sessionId: long, cxid: int, zxid: long, timeMs: long, type: int });
+const txnHead = record({ sessionId: long, cxid: int, zxid: long, timeMs: long, type: int });
 const created = { path: text, data: buffer, acl: vector(aclCodec) };
 
-interface Created {
-  readonly path: string;
-  readonly data: Uint8Array | null;
-  readonly acl: readonly Acl[];
-}
-
-const create = record<Created & { isEphemeral: boolean; parentChildCreates: number }>({
+const create = record({
   ...created,
   isEphemeral: bool,
   parentChildCreates: int,
 });
-const createContainer = record<Created & { parentChildCreates: number }>({ ...created, parentChildCreates: int });
-const createTtl = record<Created & { parentChildCreates: number; ttlMs: bigint }>({
+const createContainer = record({ ...created, parentChildCreates: int });
+const createTtl = record({
   ...created,
   parentChildCreates: int,
   ttlMs: long,
 });
-const setData = record<{ path: string; data: Uint8Array | null; version: number }>({
+const setData = record({
   path: text,
   data: buffer,
   version: int,
 });
-const setAcl = record<{ path: string; acl: readonly Acl[]; aversion: number }>({
+const setAcl = record({
   path: text,
   acl: vector(aclCodec),
   aversion: int,
 });
-const sub: Codec<{ type: number; data: Uint8Array | null }> = record({ type: int, data: buffer });
+const sub = record({ type: int, data: buffer });
 const subs = vector(sub);
 const paths = vector(text);
 

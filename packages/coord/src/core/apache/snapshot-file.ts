@@ -1,6 +1,6 @@
 import { assert } from "@tutti/stdx";
 import { CoordError } from "../../coord-error.ts";
-import { type Codec, buffer, int, long, record, vector } from "../../protocol/codec.ts";
+import { buffer, int, long, record, vector } from "../../protocol/codec.ts";
 import { JuteReader } from "../../protocol/jute-reader.ts";
 import { JuteWriter } from "../../protocol/jute-writer.ts";
 import { type Acl, aclCodec } from "../../protocol/records.ts";
@@ -30,19 +30,14 @@ interface SavedSession {
   readonly timeoutMs: number;
 }
 
-interface SavedAcl {
-  readonly id: bigint;
-  readonly acl: readonly Acl[];
-}
-
 interface SavedNode extends Omit<ZnodeState, "acl"> {
   readonly aclId: bigint;
 }
 
-const headCodec = record<{ magic: number; version: number; dbId: bigint }>({ magic: int, version: int, dbId: long });
+const headCodec = record({ magic: int, version: int, dbId: long });
 const sessionsCodec = vector(record<SavedSession>({ id: long, timeoutMs: int }));
-const aclsCodec = vector(record<SavedAcl>({ id: long, acl: vector(aclCodec) }));
-const nodeCodec: Codec<SavedNode> = record<SavedNode>({
+const aclsCodec = vector(record({ id: long, acl: vector(aclCodec) }));
+const nodeCodec = record<SavedNode>({
   data: buffer,
   aclId: long,
   czxid: long,
