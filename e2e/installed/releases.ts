@@ -6,4 +6,5 @@ export const releases: Readonly<Record<string, string>> = {
   "0.1.3": "516805dd",
   "0.1.4": "22219062",
   "0.1.5": "916b884b",
+  "0.1.6": "4786626d",
 };

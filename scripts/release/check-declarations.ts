@@ -8,20 +8,6 @@ import { releases } from "../../e2e/installed/releases.ts";
 import { DeclarationComparison } from "./compare-declarations.ts";
 import { publishedPackages, root } from "./published-packages.mjs";
 
-/**
- * The declarations that differ from 0.1.5 so that programs of 0.1.4 compile again. `packages/dataset/test/released-types.test.ts` has the
- * programs of both releases. Empty this at the next release, and add nothing to it.
- */
-const allowances: ReadonlySet<string> = new Set([
-  "struct",
-  "Types.struct",
-  "FrameReader.schema",
-  "PortableTopic.send",
-  "PortableTopic.sendAll",
-  "Topic.send",
-  "Topic.sendAll",
-]);
-
 const [oldRelease = Object.keys(releases).at(-1) as string, newRelease] = process.argv.slice(2);
 
 /** Returns the program of all entries of a checkout, and the source file of each specifier. */
@@ -59,7 +45,7 @@ for (const [specifier, file] of old.files) {
   if (newFile === undefined) breaks.add(`${specifier} is missing`);
   for (const { place, change, isAllowed } of newFile === undefined ? [] : comparison.ofModules(oldFile, newFile)) {
     const line = `${specifier}: ${place} ${change}`;
-    if (isAllowed === true || (oldRelease === "0.1.5" && allowances.has(place))) console.log(`allowed: ${line}`);
+    if (isAllowed === true) console.log(`allowed: ${line}`);
     else breaks.add(line);
   }
 }
