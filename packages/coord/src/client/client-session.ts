@@ -352,8 +352,11 @@ export class ClientSession implements Session {
       if (watch === undefined || !watches(err)) return;
       this.#wire.watches.add(kindOf(err), real, watch);
     };
-    const request = { type, path: real, watch: watch !== undefined } as Request;
-    const { err, body } = await this.#wire.call(request, { ...options, path, onAnswer });
+    const request = { type, path: real, watch: watch !== undefined } as Request & { readonly path: string };
+    const callOptions = { ...options, path, onAnswer };
+    const { err, body } = await (watch === undefined
+      ? this.#wire.call(request, callOptions)
+      : this.#wire.callWithWatch(type === "getChildren2" ? "child" : "data", request, callOptions));
     if (!watches(err)) throw refusalOf(options.operation ?? methodOf(type), err, path);
     return body as ResponseBodies[K] | undefined;
   }

@@ -3,7 +3,7 @@ import { CoordError, type CoordErrorCode } from "../coord-error.ts";
 import { isFinal, type SessionState } from "../core/client/session-state.ts";
 import type { WatchCallback, WatchKind } from "../core/client/watch-registry.ts";
 import { errorCodes } from "../protocol/error-codes.ts";
-import { addWatchModes, watcherTypes } from "../protocol/opcodes.ts";
+import { addWatchModes } from "../protocol/opcodes.ts";
 import { ChangeQueue } from "./change-queue.ts";
 import { validatePath, withChroot } from "./client-path.ts";
 import { refusalOf } from "./refusal.ts";
@@ -83,13 +83,8 @@ async function addWatch(wire: WireSession, { path, kind, callback, signal }: Add
     if (err === errorCodes.unimplemented) wire.lacksPersistentWatches = true;
   };
   const request = { type: "addWatch", path: real, mode: addWatchModes[kind] } as const;
-  const { err } = await wire.call(request, { path, signal, onAnswer });
+  const { err } = await wire.callWithWatch(kind, request, { path, signal, onAnswer });
   if (err === errorCodes.unimplemented) return undefined;
   if (err !== errorCodes.ok) throw refusalOf("addWatch", err, path);
-  return () => {
-    const isLast = wire.watches.remove(kind, real, callback);
-    if (!isLast || isFinal(wire.state)) return;
-    // Do not wait for the reply. If the request fails, the server sends events that the client ignores.
-    wire.call({ type: "removeWatches", path: real, watcherType: watcherTypes[kind] }).catch(() => undefined);
-  };
+  return () => wire.watches.remove(kind, real, callback);
 }

@@ -347,7 +347,7 @@ export interface Session extends AsyncDisposable {
   watch(path: string, options?: PersistentWatchOptions): AsyncIterable<WatchedChange>;
 
   /**
-   * Removes a one-shot watch from this client.
+   * Removes a one-shot watch. The server forgets it, too, once no other callback of this session needs it.
    * @param path Absolute path of the node.
    * @param callback The function that was passed as `watch`.
    * @example

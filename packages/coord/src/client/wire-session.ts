@@ -6,7 +6,7 @@ import { errorCodes } from "../protocol/error-codes.ts";
 import { ConnectionReport } from "./connection-report.ts";
 import { ConnectionLife, type LifeEffect, type LifeInput } from "../core/client/connection-life.ts";
 import { isFinal, type SessionEvents, type SessionState } from "../core/client/session-state.ts";
-import { WatchRegistry } from "../core/client/watch-registry.ts";
+import { type ServerWatchKind, WatchRegistry } from "../core/client/watch-registry.ts";
 import type { ByteChannel } from "../ports/byte-channel.ts";
 import { decodeConnectResponse, encodeConnectRequest } from "../protocol/connect.ts";
 import { FrameDecoder } from "../protocol/frame-decoder.ts";
@@ -56,7 +56,7 @@ export class WireSession {
   });
   /** Prefix for all paths of the caller; empty for none. */
   readonly chroot: string;
-  readonly watches: WatchRegistry = new WatchRegistry();
+  readonly watches: WatchRegistry = new WatchRegistry((path, type) => this.#removeWatch(path, type));
   readonly options: ResolvedConnectOptions;
   /** undefined: the session is with servers. */
   readonly directory: DirectoryLink | undefined;
@@ -88,6 +88,8 @@ export class WireSession {
    * connection.
    */
   lacksPersistentWatches = false;
+  /** The same for the removal of watches, which servers before 3.5 lack. */
+  #lacksWatchRemoval = false;
   #emittedState: SessionState = "connecting";
   /** Send times of the pings in flight. A reply proves the time of its own ping, not of a later one. */
   #pings = new Fifo<number>();
@@ -160,6 +162,29 @@ export class WireSession {
     });
     this.directory?.onCall?.(reply);
     return reply;
+  }
+
+  /** Sends a request that sets a watch. If the call ends before its reply, the watch is removed from the server. */
+  callWithWatch(
+    kind: ServerWatchKind,
+    request: Request & { readonly path: string },
+    options: WireCallOptions,
+  ): Promise<Reply> {
+    const end = this.watches.beginRequest(kind, request.path);
+    const reply = this.call(request, options);
+    reply.then(
+      () => end(true),
+      () => end(false),
+    );
+    return reply;
+  }
+
+  /** This is no call: `callsMax` must not reject it, and it is not repeated, because a server's watches end with the connection. */
+  #removeWatch(path: string, watcherType: number): void {
+    if (!this.#isReady || this.#closing !== undefined || this.#lacksWatchRemoval) return;
+    const frame = encodeRequest(xids.setWatches, { type: "removeWatches", path, watcherType });
+    // Its reply does not prove that the session is alive, so it must not postpone a ping.
+    if (frame.length - 4 <= this.options.frameBytesMax) this.#channel?.send(frame);
   }
 
   /** Ends the leases at once, because the only server has closed and its successor may end the session. */
@@ -440,6 +465,7 @@ export class WireSession {
         return;
       case xids.setWatches:
         this.#life.received(monotonicMs);
+        this.#lacksWatchRemoval ||= header.err === errorCodes.unimplemented;
         return;
       default:
         if (this.#sasl !== undefined) this.#continueSasl(header.err, body.remaining > 0 ? body.buffer() : null);

@@ -1,5 +1,5 @@
 import type { SetWatches2Request } from "../../protocol/requests.ts";
-import { eventTypes } from "../../protocol/opcodes.ts";
+import { eventTypes, watcherTypes } from "../../protocol/opcodes.ts";
 
 /** Type of a watch event. */
 export type WatchEventType = "created" | "deleted" | "dataChanged" | "childrenChanged";
@@ -36,7 +36,19 @@ const firedKinds: Readonly<Record<WatchEventType, readonly WatchKind[]>> = {
 /** Maximum size of the paths in one request. Longer lists are split, because a server limits the size of frames. */
 const batchBytesMax = 128 * 1024;
 
-/** The watches of this client by absolute path, so that it can set them again after a reconnect. */
+/** The watches that a server can remove separately. `data` includes watches for a missing node. */
+export type ServerWatchKind = Exclude<WatchKind, "exist">;
+
+interface RequestsInFlight {
+  count: number;
+  /** True if the server may have a watch without a callback after these requests. */
+  mayLeaveWatch: boolean;
+}
+
+/**
+ * The watches of this client by absolute path, so that it can set them again after a reconnect. A server has one watch for all
+ * callbacks of a kind and path. It is removed when neither a callback nor a request in flight needs it.
+ */
 export class WatchRegistry {
   readonly #byKind: Readonly<Record<WatchKind, Map<string, Set<WatchCallback>>>> = {
     data: new Map(),
@@ -46,26 +58,64 @@ export class WatchRegistry {
     persistentRecursive: new Map(),
   };
 
+  /** Requests that set a watch, by kind and path. */
+  readonly #inFlight = new Map<string, RequestsInFlight>();
+  readonly #removeFromServer: (path: string, watcherType: number) => void;
+
+  constructor(removeFromServer: (path: string, watcherType: number) => void) {
+    this.#removeFromServer = removeFromServer;
+  }
+
+  /** Announces a request that sets a watch. Call the result at its end. Without a reply, the server may still set the watch. */
+  beginRequest(kind: ServerWatchKind, path: string): (hasReply: boolean) => void {
+    const key = kind + path;
+    const requests = this.#inFlight.get(key) ?? { count: 0, mayLeaveWatch: false };
+    this.#inFlight.set(key, requests);
+    requests.count += 1;
+    return (hasReply) => {
+      requests.count -= 1;
+      requests.mayLeaveWatch ||= !hasReply;
+      if (requests.count > 0) return;
+      this.#inFlight.delete(key);
+      if (requests.mayLeaveWatch) this.#release(kind, path);
+    };
+  }
+
   add(kind: WatchKind, path: string, callback: WatchCallback): void {
     const byPath = this.#byKind[kind];
     const callbacks = byPath.get(path) ?? new Set<WatchCallback>();
     byPath.set(path, callbacks.add(callback));
   }
 
-  /** Returns true if no other watch of this kind is left at the path. */
-  remove(kind: WatchKind, path: string, callback: WatchCallback): boolean {
+  remove(kind: WatchKind, path: string, callback: WatchCallback): void {
     const byPath = this.#byKind[kind];
     const callbacks = byPath.get(path);
-    if (callbacks?.delete(callback) !== true || callbacks.size > 0) return false;
-    return byPath.delete(path);
+    if (callbacks?.delete(callback) !== true || callbacks.size > 0) return;
+    byPath.delete(path);
+    this.#release(kind === "exist" ? "data" : kind, path);
   }
 
-  has(kind: WatchKind, path: string): boolean {
-    return this.#byKind[kind].has(path);
+  #isNeeded(kind: ServerWatchKind, path: string): boolean {
+    if (kind === "data" && this.#byKind.exist.has(path)) return true;
+    return this.#byKind[kind].has(path) || this.#inFlight.has(kind + path);
   }
 
-  clear(): void {
-    for (const byPath of Object.values(this.#byKind)) byPath.clear();
+  /**
+   * ZooKeeper before 3.9 has no watcher types for persistent watches, and removes them together with one-shot watches. So the last
+   * watch of a path is removed as `any`, and a one-shot watch stays while the path has a persistent one.
+   */
+  #release(kind: ServerWatchKind, path: string): void {
+    const requests = this.#inFlight.get(kind + path);
+    if (requests !== undefined) requests.mayLeaveWatch = true;
+    if (this.#isNeeded(kind, path)) return;
+    const hasPersistent = this.#isNeeded("persistent", path) || this.#isNeeded("persistentRecursive", path);
+    const hasData = this.#isNeeded("data", path);
+    const hasChild = this.#isNeeded("child", path);
+    if (!hasPersistent && !hasData && !hasChild) return this.#removeFromServer(path, watcherTypes.any);
+    if (kind === "persistent" || kind === "persistentRecursive") this.#removeFromServer(path, watcherTypes[kind]);
+    if (hasPersistent) return;
+    if (!hasData) this.#removeFromServer(path, watcherTypes.data);
+    if (!hasChild) this.#removeFromServer(path, watcherTypes.children);
   }
 
   /**
