@@ -19,7 +19,7 @@ const partitionsNames: OptionNames<PartitionsOptions> = { id: true, partitions: 
 export interface PartitionsOptions extends ClaimOptions {
   /** Unique among the members. */
   readonly id: string;
-  /** Names of all partitions, without slashes. They must be the same for all members. */
+  /** Names of all partitions, without slashes. They must be the same for all members, in any order. */
   readonly partitions: readonly string[];
 }
 
@@ -61,6 +61,23 @@ function shouldOwn(index: number, id: string, members: readonly string[]): boole
   return members[index % members.length] === id;
 }
 
+const hashPrefix = "sha256:";
+
+/** Returns the data of a member's node: the hash of its list as JSON, in the given order. This is a stored format. */
+async function hashList(partitions: readonly string[]): Promise<string> {
+  const digest = await crypto.subtle.digest("SHA-256", Buffer.from(JSON.stringify(partitions)));
+  return hashPrefix + Buffer.from(digest).toString("hex");
+}
+
+/**
+ * Sorts the partitions if the members' lists differ. A member without a hash runs a release that never sorts, so then nobody may.
+ * Equal lists keep their order, so that an upgrade moves no partition.
+ */
+function inAgreedOrder(partitions: readonly string[], hashes: readonly string[]): readonly string[] {
+  const mustSort = hashes.every((hash) => hash.startsWith(hashPrefix)) && new Set(hashes).size > 1;
+  return mustSort ? partitions.toSorted() : partitions;
+}
+
 /**
  * Distributes partitions among the members of a group. Distributes them again when a member joins or leaves.
  *
@@ -91,7 +108,8 @@ export async function joinPartitions(session: Session, path: string, given: Part
     throw new CoordError("invalid-options", "partition names must be unique", { path });
   }
   for (const name of partitions) checkNodeName(name, "partition");
-  const group = await joinGroup(session, childPath(path, "members"), { id, ...claiming });
+  const data = await hashList(partitions);
+  const group = await joinGroup(session, childPath(path, "members"), { id, data, ...claiming });
   const events = guardListeners(new EventEmitter<PartitionsEvents>(), eventNames);
   const owned = new Map<string, Lease>();
   const holdings = new Map<string, Holding>();
@@ -109,8 +127,9 @@ export async function joinPartitions(session: Session, path: string, given: Part
       fail(new CoordError("session-expired", `partitions ${path}: the session has ended`, { path }));
       return;
     }
-    const members = [...group.members().keys()].toSorted();
-    for (const [index, partition] of partitions.entries()) {
+    const hashes = group.members();
+    const members = [...hashes.keys()].toSorted();
+    for (const [index, partition] of inAgreedOrder(partitions, [...hashes.values()]).entries()) {
       const holding = holdings.get(partition);
       const isWanted = shouldOwn(index, id, members);
       if (!isWanted) holding?.stop.abort();

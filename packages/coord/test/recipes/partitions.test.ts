@@ -1,6 +1,7 @@
 import { waitFor } from "@tutti/testkit";
 import { expect, test } from "vitest";
-import { joinPartitions, type Partitions } from "../../src/recipes/index.ts";
+import { text } from "../../src/index.ts";
+import { joinGroup, joinPartitions, type Partitions } from "../../src/recipes/index.ts";
 import { atEnd, codeOf, World } from "./world.ts";
 
 const partitions = ["a", "b", "c", "d", "e", "f"];
@@ -54,4 +55,25 @@ test("duplicate and invalid names of partitions are rejected", async () => {
   const session = await world.session();
   expect(await codeOf(joinPartitions(session, "/p", { id: "1", partitions: ["a", "a"] }))).toBe("invalid-options");
   expect(await codeOf(joinPartitions(session, "/p", { id: "1", partitions: ["a/b"] }))).toBe("invalid-options");
+});
+
+test("members sort their lists only while all have published a hash, and the hashes differ", async () => {
+  const session = await (await World.open()).session();
+  const join = (id: string, list: readonly string[]): Promise<Partitions> =>
+    joinPartitions(session, "/p", { id, partitions: list });
+  const expectOwned = (members: readonly Partitions[], wanted: readonly string[]): Promise<void> =>
+    expect.poll(() => members.map((member) => [...member.owned().keys()].join()), { interval: 2 }).toEqual(wanted);
+  const ann = await join("ann", ["us", "eu"]);
+  const bob = await join("bob", ["us", "eu"]);
+  await expectOwned([ann, bob], ["us", "eu"]);
+  expect(await session.getAs("/p/members/ann", text)).toBe(
+    "sha256:41db69a0b55a44d6460291a30951744fe889a0e8cf28355d6902321af65308fe",
+  );
+  const cay = await join("cay", ["eu", "us"]);
+  await expectOwned([ann, bob, cay], ["eu", "us", ""]);
+  // Members of 0.1.6 have empty data.
+  const old = await joinGroup(session, "/p/members", { id: "old" });
+  await expectOwned([ann, bob, cay], ["us", "eu", ""]);
+  await Promise.all([old.close(), bob.close()]);
+  await expectOwned([ann, cay], ["eu", "us"]);
 });
