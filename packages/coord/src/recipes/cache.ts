@@ -148,6 +148,8 @@ class WatchedCache implements NodeCache {
 
   async #readAll(): Promise<void> {
     const seen = new Set<string>();
+    // New nodes that do not fit wait until the deleted ones are removed.
+    const postponed = new Map<string, NodeData>();
     let level = [this.#root];
     for (let depth = 0; level.length > 0; depth += 1) {
       const next: string[] = [];
@@ -155,8 +157,9 @@ class WatchedCache implements NodeCache {
         const chunk = level.slice(start, start + readsMax);
         await Promise.all(
           chunk.map(async (path) => {
-            if (!(await this.#read(path))) return;
+            if (!(await this.#read(path, postponed))) return;
             seen.add(path);
+            if (seen.size > this.#nodesMax) throw this.#tooManyNodes();
             if (depth >= this.#depthMax) return;
             for (const name of await this.#childrenOf(path)) next.push(childPath(path, name));
           }),
@@ -165,6 +168,7 @@ class WatchedCache implements NodeCache {
       level = next;
     }
     for (const path of this.nodes.keys()) if (!seen.has(path)) this.#remove(path);
+    for (const [path, node] of postponed) this.#store(path, node);
   }
 
   async #childrenOf(path: string): Promise<readonly string[]> {
@@ -186,8 +190,8 @@ class WatchedCache implements NodeCache {
     return true;
   }
 
-  /** Reads a node into the cache. Returns false if it does not exist or is skipped. */
-  async #read(path: string): Promise<boolean> {
+  /** Reads a node into the cache, or into `postponed` if the cache is full. Returns false if it does not exist or is skipped. */
+  async #read(path: string, postponed?: Map<string, NodeData>): Promise<boolean> {
     let node: NodeData;
     try {
       node = await this.#session.get(path, { signal: this.#stop.signal });
@@ -196,17 +200,24 @@ class WatchedCache implements NodeCache {
       this.#remove(path);
       return false;
     }
+    const isFull = this.nodes.size >= this.#nodesMax;
+    if (!isFull || this.nodes.has(path)) this.#store(path, node);
+    else if (postponed === undefined) throw this.#tooManyNodes();
+    else postponed.set(path, node);
+    return true;
+  }
+
+  #store(path: string, node: NodeData): void {
     const old = this.nodes.get(path);
     // Compare zxids, because a node that was deleted and created again may have the same version.
-    if (old?.stat.mzxid === node.stat.mzxid && old.stat.czxid === node.stat.czxid) return true;
-    if (old === undefined && this.nodes.size >= this.#nodesMax) {
-      throw new CoordError("overloaded", `cache ${this.#root}: too many nodes (nodesMax is ${this.#nodesMax})`, {
-        path: this.#root,
-      });
-    }
+    if (old?.stat.mzxid === node.stat.mzxid && old.stat.czxid === node.stat.czxid) return;
     this.nodes.set(path, node);
     this.#emitChange({ type: old === undefined ? "added" : "changed", path, node });
-    return true;
+  }
+
+  #tooManyNodes(): CoordError {
+    const message = `cache ${this.#root}: too many nodes (nodesMax is ${this.#nodesMax})`;
+    return new CoordError("overloaded", message, { path: this.#root });
   }
 
   #remove(path: string): void {

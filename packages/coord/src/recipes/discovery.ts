@@ -12,6 +12,7 @@ import { checkSession, waitWithin, withLimits } from "./recipe-options.ts";
 import { retry } from "./steps.ts";
 import { checked, callNames } from "../client/call-options.ts";
 
+const decoder = new TextDecoder();
 const discoveryNames: OptionNames<DiscoveryOptions> = { strategy: true, seed: true, ...callNames };
 
 /** An instance of a service. The field names are those in the JSON of Curator's service discovery. */
@@ -41,7 +42,7 @@ export type ServiceChange = Partial<Omit<ServiceInstance, "name" | "id">>;
 export interface Registration extends PersistentNode {
   /** The instance as it is registered. */
   readonly instance: ServiceInstance;
-  /** Changes some fields of the instance, such as its weight or payload. */
+  /** Changes some fields of the instance, such as its weight or payload. A closed or replaced instance only warns; see `set`. */
   update(change: ServiceChange, options?: CallOptions): Promise<void>;
 }
 
@@ -191,14 +192,12 @@ export async function discoverService(
     void cache.close();
     throw thrown;
   });
-  const all = (): readonly ServiceInstance[] => {
-    const found: ServiceInstance[] = [];
-    for (const [, data] of children()) {
-      const instance = parseInstance(data);
-      if (instance !== undefined) found.push(instance);
-    }
-    return found.toSorted((left, right) => (left.id < right.id ? -1 : 1));
-  };
+  const all = (): readonly ServiceInstance[] => [...parseInstances(children()).keys()];
+  /** undefined: the list has changed since the last `pick`. */
+  let choices: readonly Choice[] | undefined;
+  cache.events.on("change", () => {
+    choices = undefined;
+  });
   const prng = createPrng(seed);
   let turn = 0;
   const close = (closeLimits?: CallOptions): Promise<void> => cache.close(checked("services.close", closeLimits));
@@ -213,26 +212,48 @@ export async function discoverService(
           cause.code === "session-expired" ? "; connect with renew: true to continue in a new session" : "";
         throw new CoordError(cause.code, `${what}: the list is no longer updated${remedy}`, { path, cause });
       }
-      const registered = all();
-      const instances = registered.filter(({ enabled }) => enabled !== false);
-      const [first] = instances;
+      choices ??= listChoices(parseInstances(children()));
+      const [first] = choices;
       if (first === undefined) {
-        const state = registered.length === 0 ? "registered" : "enabled";
+        const state = all().length === 0 ? "registered" : "enabled";
         throw new CoordError("no-node", `service ${name}: no instance is ${state}`, { path });
       }
-      if (strategy === "random") return pickByWeight(instances, prng) ?? first;
+      const chosen = strategy === "random" ? pickByWeight(choices, prng) : choices[turn % choices.length];
       turn += 1;
-      return instances[(turn - 1) % instances.length] ?? first;
+      // Each caller gets its own object, which it may change.
+      return parseInstance((chosen ?? first).data) as ServiceInstance;
     },
     close,
     [Symbol.asyncDispose]: () => close(),
   };
 }
 
-function pickByWeight(instances: readonly ServiceInstance[], prng: Prng): ServiceInstance | undefined {
-  const total = instances.reduce((sum, { weight = 1 }) => sum + weight, 0);
+/** Returns the instances in the order of their ids, each with the data of its node. */
+function parseInstances(nodes: Iterable<readonly [string, Uint8Array]>): ReadonlyMap<ServiceInstance, Uint8Array> {
+  const found: [ServiceInstance, Uint8Array][] = [];
+  for (const [, data] of nodes) {
+    const instance = parseInstance(data);
+    if (instance !== undefined) found.push([instance, data]);
+  }
+  return new Map(found.toSorted(([left], [right]) => (left.id < right.id ? -1 : 1)));
+}
+
+/** An enabled instance. */
+interface Choice {
+  readonly weight: number;
+  readonly data: Uint8Array;
+}
+
+function listChoices(instances: ReadonlyMap<ServiceInstance, Uint8Array>): readonly Choice[] {
+  return [...instances]
+    .filter(([{ enabled }]) => enabled !== false)
+    .map(([{ weight = 1 }, data]) => ({ weight, data }));
+}
+
+function pickByWeight(choices: readonly Choice[], prng: Prng): Choice | undefined {
+  const total = choices.reduce((sum, { weight }) => sum + weight, 0);
   let rest = prng.nextUnit() * total;
-  return instances.find(({ weight = 1 }) => {
+  return choices.find(({ weight }) => {
     rest -= weight;
     return rest < 0;
   });
@@ -241,7 +262,7 @@ function pickByWeight(instances: readonly ServiceInstance[], prng: Prng): Servic
 /** Returns undefined for other data, because other programs may write to the same path. */
 function parseInstance(data: Uint8Array): ServiceInstance | undefined {
   try {
-    const value: unknown = JSON.parse(new TextDecoder().decode(data));
+    const value: unknown = JSON.parse(decoder.decode(data));
     const isInstance = typeof value === "object" && value !== null && "id" in value && "address" in value;
     return isInstance ? (value as ServiceInstance) : undefined;
   } catch {
