@@ -2,9 +2,12 @@ import { randomUuid } from "@tutti/stdx/files";
 import { CoordError } from "../coord-error.ts";
 import { childPath, nameOf, parentOf } from "../core/zookeeper-path.ts";
 import type { Created, CreateOptions, Data, Session } from "./session.ts";
+import { despiteOverload } from "./despite-overload.ts";
+import { createSharedRead } from "./shared-work.ts";
 
 /** Number of lost replies after which the create fails. */
 const attemptsMax = 20;
+const shareListing = createSharedRead<readonly string[]>();
 
 /** Returns a prefix for a protected node, as Curator uses it. */
 export function newMark(): string {
@@ -29,11 +32,12 @@ export async function createMarked(
 ): Promise<Created> {
   for (let attempt = 1; ; attempt += 1) {
     try {
-      const found = attempt === 1 ? undefined : await find(session, parent, mark, options);
-      return found ?? (await session.create(childPath(parent, mark + name), data, options));
+      return await session.create(childPath(parent, mark + name), data, options);
     } catch (thrown) {
-      const isLost = thrown instanceof CoordError && thrown.code === "connection-lost";
-      if (!isLost || attempt === attemptsMax) throw thrown;
+      if (!(thrown instanceof CoordError) || thrown.code !== "connection-lost") throw thrown;
+      const found = await despiteOverload(() => find(session, parent, mark, options));
+      if (found !== undefined) return found;
+      if (attempt === attemptsMax) throw thrown;
     }
   }
 }
@@ -46,7 +50,10 @@ async function find(
 ): Promise<Created | undefined> {
   const limits = { signal, timeoutMs };
   await session.sync(parent, limits);
-  const name = (await session.children(parent, limits)).find((child) => child.startsWith(mark));
+  const list = (): Promise<readonly string[]> => session.children(parent, limits);
+  // The limits of one call must not end the search of another.
+  const names = await (signal === undefined && timeoutMs === undefined ? shareListing(session, parent, list) : list());
+  const name = names.find((child) => child.startsWith(mark));
   if (name === undefined) return undefined;
   const path = childPath(parent, name);
   const stat = await session.exists(path, limits);

@@ -1,17 +1,20 @@
-import { checkOptions, kinds } from "@tutti/stdx";
-import type { CallOptions, Session } from "../client/session.ts";
+import { checkOptions, kinds, raceAbort } from "@tutti/stdx";
+import type { CallOptions, Created, Session } from "../client/session.ts";
 import { newMark } from "../client/protected-create.ts";
 import { CoordError } from "../coord-error.ts";
 import { childPath } from "../core/zookeeper-path.ts";
-import { checkSession, hasCode, withLimits } from "./recipe-options.ts";
-import { childrenOf, createMarkedWithParents, deleteOwnNode, deleteReliably, retry, Waiter } from "./steps.ts";
+import { abortOf, checkSession, withLimits } from "./recipe-options.ts";
+import { childrenOf, createMarkedWithParents, deleteOwnNode, deleteReliably, retry } from "./steps.ts";
 import { checked } from "../client/call-options.ts";
+import { endError, Waiter, waitForChange } from "./waiter.ts";
+import { ignore } from "../client/composite-calls.ts";
+import { createSharedRead } from "../client/shared-work.ts";
 
 /** A barrier that makes all clients wait while it is closed. */
 export interface Barrier {
   /** Closes the barrier. Later calls of `wait` block. */
   raise(options?: CallOptions): Promise<void>;
-  /** Opens the barrier. All waiting clients continue. */
+  /** Opens the barrier. All waiting clients continue, even if it is raised again at once. */
   lower(options?: CallOptions): Promise<void>;
   /** Waits until the barrier is open. */
   wait(options?: CallOptions): Promise<void>;
@@ -49,10 +52,14 @@ export function createBarrier(session: Session, path: string): Barrier {
       }),
     wait: (options = {}) =>
       withLimits(checked("barrier.wait", options), { what: `barrier ${path}`, session }, async (signal) => {
+        let raisedZxid: bigint | undefined;
         for (;;) {
           const waiter = new Waiter(session, signal, "barrier");
           try {
-            if ((await session.exists(path, { watch: waiter.at(path), signal })) === undefined) return;
+            const stat = await session.exists(path, { watch: waiter.at(path), signal });
+            raisedZxid ??= stat?.czxid;
+            // Another czxid means that the barrier was lowered and raised again.
+            if (stat === undefined || stat.czxid !== raisedZxid) return;
             await waiter.wait();
           } finally {
             waiter.forget();
@@ -71,6 +78,7 @@ export interface DoubleBarrier {
 }
 
 const readyName = "ready";
+const shareListing = createSharedRead<readonly string[]>();
 
 /**
  * Creates a double barrier. It uses the same nodes as Curator: one for each member, and `ready` when enough members
@@ -113,61 +121,73 @@ export function createDoubleBarrier(
   );
   const { count } = options;
   const ready = childPath(path, readyName);
-  let own: string | undefined;
-  const membersOf = (names: readonly string[]): number => names.filter((name) => name !== readyName).length;
-  const giveUp = async (thrown: unknown): Promise<never> => {
-    if (own !== undefined) await deleteOwnNode(session, own, session.id).catch(() => undefined);
-    own = undefined;
-    throw thrown;
+  const what = `double barrier ${path}`;
+  const ownNodes = new Set<Created>();
+  const removeNode = async (own: Created): Promise<void> => {
+    await deleteOwnNode(session, own.path, own.stat.ephemeralOwner);
+    ownNodes.delete(own);
   };
-  const waitForReady = async (signal: AbortSignal): Promise<void> => {
-    for (;;) {
-      const waiter = new Waiter(session, signal, "double barrier");
-      try {
-        // Check the node in each round, because the waiter may wake up for another reason.
-        if ((await session.exists(ready, { watch: waiter.at(ready), signal })) !== undefined) return;
-        if (membersOf(await session.children(path, { signal })) >= count) {
-          await retry(() => session.create(ready)).catch((thrown: unknown) => {
-            if (!hasCode(thrown, "node-exists")) throw thrown;
-          });
-          return;
-        }
-        await waiter.wait();
-      } finally {
-        waiter.forget();
-      }
+  const enter = async (signal: AbortSignal): Promise<Created> => {
+    const node = { parent: path, mark: newMark(), name: "member" };
+    const own = await createMarkedWithParents(session, node, "", { mode: "ephemeral" });
+    ownNodes.add(own);
+    try {
+      await waitForMembers(session, path, { own, count, signal });
+      return own;
+    } catch (thrown) {
+      await removeNode(own).catch(() => undefined);
+      throw thrown;
     }
+  };
+  const leave = async (signal: AbortSignal): Promise<void> => {
+    for (const own of [...ownNodes]) await removeNode(own);
+    for (;;) {
+      const other = (await listMembers(session, path, signal)).at(-1);
+      if (other === undefined) break;
+      await waitForChange(session, childPath(path, other), { signal, what: "double barrier" });
+    }
+    await deleteReliably(session, ready, { signal });
   };
   return {
     enter: (limits) =>
-      withLimits(
-        checked("doubleBarrier.enter", limits),
-        { what: `double barrier ${path}`, session },
-        async (signal) => {
-          const node = { parent: path, mark: newMark(), name: "member" };
-          own = (await createMarkedWithParents(session, node, "", { mode: "ephemeral" })).path;
-          await waitForReady(signal).catch(giveUp);
-        },
+      withLimits(checked("doubleBarrier.enter", limits), { what, session, discard: removeNode }, enter).then(
+        () => undefined,
       ),
-    leave: (limits) =>
-      withLimits(
-        checked("doubleBarrier.leave", limits),
-        { what: `double barrier ${path}`, session },
-        async (signal) => {
-          if (own !== undefined) await deleteOwnNode(session, own, session.id);
-          own = undefined;
-          for (;;) {
-            const waiter = new Waiter(session, signal, "double barrier");
-            try {
-              const names = await childrenOf(session, path, { watch: waiter.at(path), signal });
-              if (membersOf(names) === 0) break;
-              await waiter.wait();
-            } finally {
-              waiter.forget();
-            }
-          }
-          await deleteReliably(session, ready, { signal });
-        },
-      ),
+    leave: (limits) => withLimits(checked("doubleBarrier.leave", limits), { what, session }, leave),
   };
+}
+
+function listMembers(session: Session, path: string, signal: AbortSignal): Promise<readonly string[]> {
+  const list = async (): Promise<readonly string[]> =>
+    (await childrenOf(session, path)).filter((name) => name !== readyName);
+  return raceAbort(shareListing(session, path, list), signal, () => abortOf(signal, "double barrier"));
+}
+
+interface Entering {
+  readonly own: Created;
+  readonly count: number;
+  readonly signal: AbortSignal;
+}
+
+/** Waits until enough members have entered. Throws if the own node is lost, because the others would wait for it in vain. */
+async function waitForMembers(session: Session, path: string, { own, count, signal }: Entering): Promise<void> {
+  const ready = childPath(path, readyName);
+  for (;;) {
+    const waiter = new Waiter(session, signal, "double barrier");
+    try {
+      let isReady = (await session.exists(ready, { watch: waiter.at(ready), signal })) !== undefined;
+      if (!isReady && (await listMembers(session, path, signal)).length >= count) {
+        await retry(() => session.create(ready)).catch(ignore("node-exists"));
+        isReady = true;
+      }
+      const isLost = !isReady && (await session.exists(own.path, { watch: waiter.at(own.path), signal })) === undefined;
+      if (session.id !== own.stat.ephemeralOwner) throw endError(session, "double barrier");
+      if (isLost)
+        throw new CoordError("lease-lost", `double barrier ${path}: the member's node was deleted`, { path: own.path });
+      if (isReady) return;
+      await waiter.wait();
+    } finally {
+      waiter.forget();
+    }
+  }
 }

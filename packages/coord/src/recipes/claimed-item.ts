@@ -1,8 +1,8 @@
 import { checkNumber, kinds } from "@tutti/stdx";
 import type { CallOptions, Session } from "../client/session.ts";
 import { CoordError, invalidOptions } from "../coord-error.ts";
-import { hasCode, throwIfAborted, waitWithin } from "./recipe-options.ts";
-import { claim, deleteOwnNode, retry, whileSessionLasts } from "./steps.ts";
+import { hasCode, waitWithin } from "./recipe-options.ts";
+import { claim, deleteIfOwn, retry, whileSessionLasts } from "./steps.ts";
 import type { Transaction } from "../client/transaction.ts";
 import { callNames, checked } from "../client/call-options.ts";
 
@@ -59,7 +59,7 @@ export async function claimItem(
     ({ data } = await session.get(entry));
   } catch (thrown) {
     // The item was removed after it was listed and before it was claimed.
-    await deleteOwnNode(session, lock, sessionId);
+    await deleteIfOwn(session, lock, sessionId);
     if (hasCode(thrown, "no-node")) return undefined;
     throw thrown;
   }
@@ -72,9 +72,12 @@ export async function claimItem(
     await whileSessionLasts(session, async (signal) => {
       if (session.id !== sessionId) return;
       try {
-        // After a release, the node of the claim may belong to another session.
         if (releasing === undefined) await transaction.commit({ signal });
-        else await finishAfterLoss(session, { entry, lock, sessionId, lost, transaction });
+        else {
+          // After a release, the node of the claim may belong to another session.
+          await releasing;
+          await finishAfterLoss(session, { entry, lock, sessionId, lost, transaction });
+        }
       } catch (thrown) {
         if (hasCode(thrown, "session-expired")) throw lost;
         if (!hasCode(thrown, "connection-lost", "no-node")) throw thrown;
@@ -97,16 +100,10 @@ export async function claimItem(
     },
     release: (options = {}) => {
       isGivenUp = true;
-      releasing ??= deleteOwnNode(session, lock, sessionId);
+      releasing ??= deleteIfOwn(session, lock, sessionId);
       return waitWithin(releasing, checked("item.release", options), `release ${entry}`);
     },
   };
-}
-
-/** Gives an item back if the call that claimed it was aborted meanwhile, and throws. */
-export async function keepUnlessAborted(item: ClaimedItem, signal: AbortSignal): Promise<void> {
-  if (signal.aborted) await item.release();
-  throwIfAborted(signal, "take");
 }
 
 interface Finishing {
@@ -128,8 +125,10 @@ async function finishAfterLoss(
   await session.sync(entry);
   const claimed = await session.exists(lock);
   if (claimed?.ephemeralOwner === sessionId) {
-    await retry(() => transaction.commit()).catch((thrown: unknown) => {
+    await retry(() => transaction.commit()).catch(async (thrown: unknown) => {
       if (!hasCode(thrown, "no-node")) throw thrown;
+      // Somebody may have deleted only the entry.
+      await deleteIfOwn(session, lock, sessionId);
     });
   } else if ((await session.exists(entry)) !== undefined) {
     throw lost;

@@ -20,17 +20,22 @@ const readsMax = 200;
 
 /**
  * Returns the names that may be contenders, in the order of their numbers. The rest of a name must not affect the order,
- * because it starts with a random prefix.
+ * because it starts with a random prefix. `parsed` has earlier results by name.
  */
-export function contendersOf(names: readonly string[]): readonly Contender[] {
+export function contendersOf(names: readonly string[], parsed?: ReadonlyMap<string, Contender>): readonly Contender[] {
   const contenders: Contender[] = [];
   for (const name of names) {
-    const [, mark, kind, digits] = pattern.exec(name) ?? [];
-    const sequence = Number(digits);
-    if (kind === undefined || sequence !== (sequence | 0)) continue;
-    contenders.push({ name, kind, sequence, isKnown: mark !== undefined && kinds.has(kind) });
+    const contender = parsed?.get(name) ?? parseContender(name);
+    if (contender !== undefined) contenders.push(contender);
   }
   return inOrder(contenders);
+}
+
+function parseContender(name: string): Contender | undefined {
+  const [, mark, kind, digits] = pattern.exec(name) ?? [];
+  const sequence = Number(digits);
+  if (kind === undefined || sequence !== (sequence | 0)) return undefined;
+  return { name, kind, sequence, isKnown: mark !== undefined && kinds.has(kind) };
 }
 
 function inOrder(contenders: readonly Contender[]): readonly Contender[] {
@@ -47,9 +52,9 @@ function inOrder(contenders: readonly Contender[]): readonly Contender[] {
 export async function listContenders(
   session: Session,
   parent: string,
-  options: CallOptions = {},
+  { parsed, ...options }: CallOptions & { readonly parsed?: ReadonlyMap<string, Contender> } = {},
 ): Promise<readonly Contender[]> {
-  const all = contendersOf(await childrenOf(session, parent, options));
+  const all = contendersOf(await childrenOf(session, parent, options), parsed);
   const known = all.filter(({ isKnown }) => isKnown);
   if (known.length === all.length) return all;
   const issued = (await session.exists(parent, options))?.cversion ?? 0;

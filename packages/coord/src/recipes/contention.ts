@@ -2,13 +2,15 @@ import type { CallOptions, Data, Session } from "../client/session.ts";
 import { newMark } from "../client/protected-create.ts";
 import { CoordError } from "../coord-error.ts";
 import { childPath, nameOf } from "../core/zookeeper-path.ts";
-import { type Contender, listContenders } from "./contenders.ts";
+import { listContenders } from "./contenders.ts";
 import { findEarlierHolder, type LockPlace, pauseForEarlierHolder, withMark } from "./earlier-holders.ts";
 import { explainWait } from "./explain-wait.ts";
 import { createLease, type Lease, type LeaseNode } from "./lease.ts";
 import { removeLostNodes } from "./lost-leases.ts";
 import { hasCode, type NodeNames, throwIfAborted, withLimits } from "./recipe-options.ts";
-import { childrenOf, createMarkedWithParents, deleteOwnNode, retry, Waiter } from "./steps.ts";
+import { createMarkedWithParents, deleteOwnNode } from "./steps.ts";
+import { type BlockingRule, ContenderLine } from "./contender-line.ts";
+import { waitForChange } from "./waiter.ts";
 
 /** The rules of one kind of lock or election. */
 export interface Contention extends LockPlace {
@@ -18,16 +20,21 @@ export interface Contention extends LockPlace {
   /** The part of a new node's name that says what it is for, by library. */
   readonly kind: Readonly<Record<NodeNames, string>>;
   readonly data: Data;
-  /**
-   * Returns the contender that must finish first; undefined if there is none. `line` has the contenders before the own
-   * one.
-   */
-  readonly blockedBy: (line: readonly Contender[]) => Contender | undefined;
+  readonly isBlockedBy: BlockingRule;
 }
 
 interface OwnNode extends LeaseNode {
   /** The session that has created it. */
   readonly owner: bigint;
+  readonly name: string;
+}
+
+/** One call that has joined the line. */
+interface PlaceInLine {
+  readonly contention: Contention;
+  readonly own: OwnNode;
+  readonly line: ContenderLine;
+  readonly signal: AbortSignal;
 }
 
 function markOf(names: NodeNames): string {
@@ -38,25 +45,21 @@ function markOf(names: NodeNames): string {
 export function contend(contention: Contention, options: CallOptions = {}, spentMs: number = 0): Promise<Lease> {
   const { session, what, parent } = contention;
   const name = `${what} ${parent}`;
-  const waiting = withLimits(options, { what: name, session, spentMs }, async (signal) => {
-    const own = await joinLine(contention, signal);
-    try {
-      for (let line: readonly Contender[] | undefined; ;) {
-        line = await listBefore(contention, own.path, line);
-        const before = contention.blockedBy(line);
-        const isFree = before === undefined && (await findEarlierHolder(contention, { signal })) === undefined;
-        throwIfAborted(signal, what);
-        if (isFree) return withMark(contention, own.owner, () => createLease(session, own));
-        await (before === undefined
-          ? pauseForEarlierHolder(contention, signal)
-          : waitUntilDeleted(contention, before, signal));
+  const waiting = withLimits<Lease>(options, { what: name, session, spentMs, discard }, (signal) =>
+    inLine(contention, signal, async (place) => {
+      for (;;) {
+        const blocker = findBlocker(place);
+        if (blocker !== undefined) {
+          await waitBehind(place, blocker);
+          continue;
+        }
+        const lease = await takeLease(place);
+        if (lease !== undefined) return lease;
+        await pauseForEarlierHolder(contention, signal);
+        await place.line.refresh();
       }
-    } catch (thrown) {
-      // Delete the node. Otherwise it would block all later contenders.
-      await leaveLine(session, own);
-      throw thrown;
-    }
-  });
+    }),
+  );
   // A recipe that has this lock as a part explains its own wait.
   if (contention.root !== undefined) return waiting;
   return explainWait({ ...contention, name, isQuiet: what === "election" }, waiting);
@@ -65,84 +68,70 @@ export function contend(contention: Contention, options: CallOptions = {}, spent
 /** Returns a lease if no other contender comes first; otherwise undefined. Does not wait. */
 export function tryContend(contention: Contention, options: CallOptions = {}): Promise<Lease | undefined> {
   const { session, what, parent } = contention;
-  return withLimits(options, { what: `${what} ${parent}`, session }, async (signal) => {
-    const own = await joinLine(contention, signal);
-    try {
-      const before = contention.blockedBy(await listBefore(contention, own.path));
-      const isFree = before === undefined && (await findEarlierHolder(contention, { signal })) === undefined;
-      throwIfAborted(signal, what);
-      if (isFree) return withMark(contention, own.owner, () => createLease(session, own));
-    } catch (thrown) {
-      await leaveLine(session, own);
-      throw thrown;
-    }
-    await leaveLine(session, own);
-    return undefined;
-  });
-}
-
-/**
- * Removes the own node. Ignores errors, because the caller reports a more important one. At the latest, the node is
- * deleted with the session.
- */
-async function leaveLine(session: Session, { path }: OwnNode): Promise<void> {
-  await deleteOwnNode(session, path, session.id).catch(() => undefined);
-}
-
-async function joinLine(contention: Contention, signal: AbortSignal): Promise<OwnNode> {
-  const { session, parent, root, names, kind, data } = contention;
-  removeLostNodes(session, parent);
-  const mark = markOf(names);
-  const options = { mode: "ephemeralSequential" } as const;
-  // Do not pass the signal, because an aborted create may leave its node.
-  const { path, stat } = await createMarkedWithParents(
-    session,
-    { parent, root, mark, name: kind[names] },
-    data,
-    options,
+  return withLimits(options, { what: `${what} ${parent}`, session, discard }, (signal) =>
+    inLine(contention, signal, async (place) => (findBlocker(place) === undefined ? takeLease(place) : undefined)),
   );
-  const own = { path, czxid: stat.czxid, owner: stat.ephemeralOwner };
-  if (!signal.aborted) return own;
-  await leaveLine(session, own);
-  throwIfAborted(signal, contention.what);
-  return own;
 }
 
-/** Returns the contenders before the own one. `earlier`: the last result. New contenders come later, so their names need no parsing. */
-async function listBefore(
-  { session, parent, what }: Contention,
-  path: string,
-  earlier?: readonly Contender[],
-): Promise<readonly Contender[]> {
-  const ownName = nameOf(path);
-  if (earlier !== undefined) {
-    const names = new Set(await childrenOf(session, parent));
-    if (names.has(ownName)) return earlier.filter(({ name }) => names.has(name));
-  }
-  const line = await listContenders(session, parent);
-  const position = line.findIndex(({ name }) => name === ownName);
-  if (position < 0) {
-    throw new CoordError("lease-lost", `${what} ${parent}: the node ${nameOf(path)} was deleted`, {
-      path,
-      operation: what,
-    });
-  }
-  return line.slice(0, position);
+function discard(late: Lease | undefined): Promise<void> | undefined {
+  return late?.release();
 }
 
-async function waitUntilDeleted(
-  { session, parent, what }: Contention,
-  before: Contender,
+/** Joins the line and runs `take`. Deletes the node unless that returns a lease, because it would block all later contenders. */
+async function inLine<Result extends Lease | undefined>(
+  contention: Contention,
   signal: AbortSignal,
-): Promise<void> {
-  const waiter = new Waiter(session, signal, what);
-  const path = childPath(parent, before.name);
+  take: (place: PlaceInLine) => Promise<Result>,
+): Promise<Result> {
+  const { session, parent, what } = contention;
+  const own = await createOwnNode(contention);
+  const line = ContenderLine.open(session, parent);
+  let lease: Result | undefined;
   try {
-    const stat = await retry(() => session.exists(path, { watch: waiter.at(path) }));
-    if (stat !== undefined) await waiter.wait();
+    throwIfAborted(signal, what);
+    await line.refresh();
+    throwIfAborted(signal, what);
+    lease = await take({ contention, own, line, signal });
+    return lease;
   } finally {
-    waiter.forget();
+    line.close();
+    // The caller gets the more important error. At the latest, the node is deleted with the session.
+    if (lease === undefined) await deleteOwnNode(session, own.path, session.id).catch(() => undefined);
   }
+}
+
+async function createOwnNode({ session, parent, root, names, kind, data }: Contention): Promise<OwnNode> {
+  removeLostNodes(session, parent);
+  const node = { parent, root, mark: markOf(names), name: kind[names] };
+  // Do not pass a signal, because an aborted create may leave its node.
+  const { path, stat } = await createMarkedWithParents(session, node, data, { mode: "ephemeralSequential" });
+  return { path, name: nameOf(path), czxid: stat.czxid, owner: stat.ephemeralOwner };
+}
+
+/** Returns the contender that must finish first; undefined if there is none. Throws if the own node is deleted. */
+function findBlocker({ contention, own, line }: PlaceInLine): string | undefined {
+  const { what, parent, isBlockedBy } = contention;
+  if (line.has(own.name)) return line.findBlocker(own.name, isBlockedBy);
+  const message = `${what} ${parent}: the node ${own.name} was deleted`;
+  throw new CoordError("lease-lost", message, { path: own.path, operation: what });
+}
+
+/** Waits until the blocker changes, and updates the line. */
+async function waitBehind(place: PlaceInLine, blocker: string): Promise<void> {
+  const { contention, own, line, signal } = place;
+  const { session, parent, what } = contention;
+  const isDeleted = await waitForChange(session, childPath(parent, blocker), { signal, what });
+  // Without the own node, the parent may be a new one, in which another node has the blocker's name.
+  if (isDeleted && line.has(own.name)) line.markDeleted(blocker);
+  // The first in the line needs no listing, only the proof that its node still exists.
+  const isFirst = findBlocker(place) === undefined && (await session.exists(own.path)) !== undefined;
+  if (!isFirst) await line.refresh();
+}
+
+/** Returns the lease of the first in the line; undefined while an earlier holder still works. */
+async function takeLease({ contention, own, signal }: PlaceInLine): Promise<Lease | undefined> {
+  if ((await findEarlierHolder(contention, { signal })) !== undefined) return undefined;
+  return withMark(contention, own.owner, () => createLease(contention.session, own));
 }
 
 /** The data of a contender's node, and the zxid of its creation. */

@@ -1,9 +1,9 @@
-import { createMutex, showValue } from "@tutti/stdx";
+import { showValue } from "@tutti/stdx";
 import type { CallOptions, Session } from "../client/session.ts";
 import { CoordError } from "../coord-error.ts";
-import { createMarked, newMark } from "../client/protected-create.ts";
-import { checkSession, hasCode, throwIfAborted, waitWithin, withLimits } from "./recipe-options.ts";
-import { deleteOwnNode, retry, whileSessionLasts } from "./steps.ts";
+import { changeCounter, closeCounter, readCounter } from "./counter-writes.ts";
+import { checkSession, waitWithin, withLimits } from "./recipe-options.ts";
+import { whileSessionLasts } from "./steps.ts";
 import { checked } from "../client/call-options.ts";
 
 /** A number to which many clients can add. */
@@ -15,19 +15,11 @@ export interface Counter {
   /** Sets the counter to `value` if it is `expected`. Returns true if it did. */
   compareAndSet(expected: bigint, value: bigint, options?: CallOptions): Promise<boolean>;
   /**
-   * Deletes the marker node of this object, after its writes. The counter stays. While no server answers, it resolves
-   * when the session is over.
+   * Deletes the session's marker node, after the writes in progress. The counter stays, and other objects keep working.
+   * While no server answers, it resolves when the session is over.
    */
   close(options?: CallOptions): Promise<void>;
 }
-
-interface Marker {
-  readonly path: string;
-  readonly sessionId: bigint;
-  sequence: number;
-}
-
-const decoder = new TextDecoder();
 
 /**
  * Creates a counter of any size. It is stored as decimal text, like kazoo's Counter.
@@ -36,7 +28,7 @@ const decoder = new TextDecoder();
  * - Two clients may do it at the same time, and one increment is lost. So a write here names the version that it has
  *   read, and is repeated if another client was faster.
  * - If the reply to a write is lost, the write may have been applied or not. So each write also stores its sequence
- *   number in a node of this client, in the same transaction. Reading that node gives the answer.
+ *   number in a marker node of this session, in the same transaction. Reading that node gives the answer.
  *
  * ```ts
  * import { connect } from "@tutti/coord";
@@ -58,36 +50,12 @@ const decoder = new TextDecoder();
  */
 export function createCounter(session: Session, path: string): Counter {
   checkSession("createCounter", session);
-  let marker: Promise<Marker> | undefined;
-  /** Writes of one object run one after the other, because the marker node has only the latest sequence number. */
-  const writes = createMutex();
-  const ownMarker = async (): Promise<Marker> => {
-    const current = await marker?.catch(() => undefined);
-    // The marker node was deleted if its session has expired.
-    if (current?.sessionId === session.id) return current;
-    marker = createMarker(session, path);
-    return marker;
-  };
-  // An aborted write keeps its turn until its outcome is known.
   const write = (next: (value: bigint) => bigint | undefined, options: CallOptions): Promise<bigint | undefined> =>
     withLimits(options, { what: `counter ${path}`, session, isWrite: true }, (signal) =>
-      writes.run(async () => {
-        for (;;) {
-          throwIfAborted(signal, `counter ${path}`);
-          const { value, version } = await read(session, path, { signal });
-          const wanted = next(value);
-          if (wanted === undefined) return undefined;
-          if (await writeOnce(session, path, { marker: await ownMarker(), value: wanted, version })) return wanted;
-        }
-      }),
+      changeCounter(session, { path, next, signal }),
     );
-  const removeMarker = async (): Promise<void> => {
-    const current = await marker?.catch(() => undefined);
-    marker = undefined;
-    if (current !== undefined) await deleteOwnNode(session, current.path, current.sessionId);
-  };
   return {
-    get: async (options = {}) => (await read(session, path, checked("counter.get", options))).value,
+    get: async (options = {}) => (await readCounter(session, path, checked("counter.get", options))).value,
     add: async (delta, options = {}) => {
       if (typeof delta !== "bigint" && !Number.isInteger(delta)) {
         throw new CoordError("invalid-options", `delta must be an integer, got ${showValue(delta)}`);
@@ -100,73 +68,11 @@ export function createCounter(session: Session, path: string): Counter {
         checked("counter.compareAndSet", options),
       )) !== undefined,
     close: (options = {}) => {
-      const removed = whileSessionLasts(session, () => writes.run(removeMarker));
+      // This also starts between two sessions, because a waiting write may create a marker in the next one.
+      const closing = closeCounter(session, path);
+      closing.catch(() => undefined);
+      const removed = whileSessionLasts(session, () => closing);
       return waitWithin(removed, checked("counter.close", options), `close counter ${path}`);
     },
   };
-}
-
-async function createMarker(session: Session, path: string): Promise<Marker> {
-  await retry(() => session.ensurePath(path));
-  const node = { parent: path, mark: newMark(), name: "add" };
-  const created = await createMarked(session, node, "0", { mode: "ephemeral" });
-  return { path: created.path, sessionId: session.id, sequence: 0 };
-}
-
-async function read(
-  session: Session,
-  path: string,
-  options: CallOptions,
-): Promise<{ readonly value: bigint; readonly version: number }> {
-  try {
-    const { data, stat } = await session.get(path, options);
-    const text = decoder.decode(data);
-    if (!/^-?\d*$/.test(text)) {
-      throw new CoordError("malformed-record", `counter ${path}: "${text.slice(0, 40)}" is not an integer`, { path });
-    }
-    return { value: text === "" || text === "-" ? 0n : BigInt(text), version: stat.version };
-  } catch (thrown) {
-    if (!hasCode(thrown, "no-node")) throw thrown;
-    await retry(() => session.ensurePath(path, options));
-    return { value: 0n, version: 0 };
-  }
-}
-
-/** Returns false if another client changed the counter first. */
-async function writeOnce(
-  session: Session,
-  path: string,
-  { marker, value, version }: { readonly marker: Marker; readonly value: bigint; readonly version: number },
-): Promise<boolean> {
-  marker.sequence += 1;
-  const sequence = String(marker.sequence);
-  try {
-    // Do not pass the caller's signal. After an abort, it would be unknown whether the write was applied.
-    await session.transaction().set(path, String(value), { version }).set(marker.path, sequence).commit();
-    return true;
-  } catch (thrown) {
-    if (hasCode(thrown, "bad-version")) return false;
-    if (!hasCode(thrown, "connection-lost")) throw thrown;
-    return wasApplied(session, marker, { sequence, cause: thrown });
-  }
-}
-
-/**
- * Returns true if the write with this sequence number was applied. After the `sync`, a request of the old connection
- * can no longer be applied.
- */
-async function wasApplied(
-  session: Session,
-  marker: Marker,
-  { sequence, cause }: { readonly sequence: string; readonly cause: CoordError },
-): Promise<boolean> {
-  try {
-    await session.sync(marker.path);
-    const { data } = await session.get(marker.path);
-    return decoder.decode(data) === sequence;
-  } catch (thrown) {
-    // The marker node was deleted with its session, so the result is unknown.
-    if (hasCode(thrown, "no-node", "session-expired")) throw cause;
-    throw thrown;
-  }
 }

@@ -7,7 +7,7 @@ import { sessionInternals } from "../client/session-warnings.ts";
 import type { CallOptions, Session } from "../client/session.ts";
 import { CoordError } from "../coord-error.ts";
 import type { Lease } from "./lease.ts";
-import { Waiter } from "./steps.ts";
+import { Waiter } from "./waiter.ts";
 
 const pollMs = 100;
 

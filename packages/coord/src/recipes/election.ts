@@ -9,6 +9,7 @@ import { keepUntilRelease } from "./lost-leases.ts";
 import { checkSession, hasCode } from "./recipe-options.ts";
 import { pause } from "./steps.ts";
 import { checked } from "../client/call-options.ts";
+import { anyContender } from "./contender-line.ts";
 
 /** Options of a candidate. */
 export interface ElectionOptions {
@@ -108,7 +109,7 @@ export function createElection(session: Session, path: string, given: ElectionOp
     what: "election",
     ...kinds[names],
     data: id,
-    blockedBy: (line) => line.at(-1),
+    isBlockedBy: anyContender,
   };
   const participants = async (options?: CallOptions): Promise<readonly string[]> => {
     return participantsOf(session, path, checked("election.participants", options));

@@ -4,13 +4,15 @@ import { sessionInternals, warnOfSession } from "../client/session-warnings.ts";
 import type { CallOptions, Session } from "../client/session.ts";
 import { CoordError } from "../coord-error.ts";
 import { childPath } from "../core/zookeeper-path.ts";
-import { listContenders } from "./contenders.ts";
+import { type Contender, listContenders } from "./contenders.ts";
 import { findEarlierHolder, type LockPlace } from "./earlier-holders.ts";
-import { hasCode } from "./recipe-options.ts";
+import { hasCode, waitWithin } from "./recipe-options.ts";
+import { createSharedRead } from "../client/shared-work.ts";
 
 const longWaitMs = 10_000;
 /** Time by which the search for the holder may delay a timeout. */
 const searchMsMax = 1000;
+const shareListing = createSharedRead<readonly Contender[]>();
 
 /** The wait for a lock, a permit or a leadership. */
 export interface Wait extends LockPlace {
@@ -86,7 +88,8 @@ async function describeHolder(wait: Wait, options: CallOptions): Promise<string 
 }
 
 async function readFirstOwner(session: Session, parent: string, options: CallOptions): Promise<number | undefined> {
-  for (const { name } of await listContenders(session, parent, options)) {
+  const listing = shareListing(session, parent, () => listContenders(session, parent, options));
+  for (const { name } of await waitWithin(listing, options, parent)) {
     const stat = await session.exists(childPath(parent, name), options);
     const owner = stat === undefined ? "ended" : await readOwner(session, stat.ephemeralOwner, options);
     if (owner !== "ended") return owner;

@@ -7,6 +7,8 @@ import { trackLostLease } from "./lost-leases.ts";
 import { hasCode, waitWithin } from "./recipe-options.ts";
 import { retry, whileSessionLasts } from "./steps.ts";
 import { checked } from "../client/call-options.ts";
+import { despiteOverload } from "../client/despite-overload.ts";
+import { addStateListener, removeStateListener } from "./state-listeners.ts";
 
 /**
  * Something that this session holds through a node: a lock, a leadership or a permit.
@@ -69,13 +71,16 @@ async function deleteAndJudge(session: Session, path: string): Promise<boolean |
   const onState = ({ to }: { readonly to: SessionState }): void => {
     if (to === "closed" || (to === "uncertain" && isLater)) wasAlive = true;
   };
-  session.events.on("state", onState);
+  addStateListener(session, onState);
   let attempts = 0;
   let isAnswered = false;
   try {
     await whileSessionLasts(session, async (signal) => {
       try {
-        await retry(() => ((attempts += 1), session.delete(path, { signal })));
+        await retry(() => {
+          attempts += 1;
+          return despiteOverload(() => session.delete(path, { signal }));
+        });
         verdict = true;
       } catch (thrown) {
         if (hasCode(thrown, "session-expired", "closed", "auth-failed")) return;
@@ -87,7 +92,7 @@ async function deleteAndJudge(session: Session, path: string): Promise<boolean |
     });
   } finally {
     clearTimeout(timer);
-    session.events.off("state", onState);
+    removeStateListener(session, onState);
   }
   return isAnswered || wasAlive || session.state === "closed" ? verdict : false;
 }
@@ -100,6 +105,7 @@ export function createLease(session: Session, { path, czxid }: LeaseNode, onRele
   let forgetLost: (() => void) | undefined;
   const lose = (reason: string, hasVanished = false): void => {
     stop();
+    session.unwatch(path, watchAgain);
     closeMark(controller.signal, { unlessKept: hasVanished });
     if (releasing !== undefined) return;
     if (session.state === "uncertain") forgetLost = trackLostLease(session, { path, signal: controller.signal });
@@ -110,18 +116,18 @@ export function createLease(session: Session, { path, czxid }: LeaseNode, onRele
     else if (isConnected(to)) watchOver();
   };
   const stop = (): void => {
-    session.events.off("state", onState);
+    removeStateListener(session, onState);
     forgetLost?.();
   };
   let isWatched = false;
+  const watchAgain = (): void => {
+    isWatched = false;
+    watchOver();
+  };
   /** Detects that others delete the node: by a watch while connected, and by a read after each reconnect. */
   const watchOver = (): void => {
     if (isWatched || controller.signal.aborted || releasing !== undefined) return;
     isWatched = true;
-    const watchAgain = (): void => {
-      isWatched = false;
-      watchOver();
-    };
     session.exists(path, { watch: watchAgain, signal: controller.signal }).then(
       (stat) => {
         if (stat?.czxid !== czxid) lose("its node was deleted", session.id !== owner);
@@ -132,7 +138,7 @@ export function createLease(session: Session, { path, czxid }: LeaseNode, onRele
       },
     );
   };
-  session.events.on("state", onState);
+  addStateListener(session, onState);
   if (isFinal(session.state) || session.state === "uncertain") lose(`the session is ${session.state}`);
   // A lease that is released in this turn of the event loop needs no watch.
   realClock.soon(watchOver);
@@ -142,6 +148,8 @@ export function createLease(session: Session, { path, czxid }: LeaseNode, onRele
     try {
       if (session.id === owner) verdicts.set(controller.signal, await deleteAndJudge(session, path));
     } finally {
+      // Usually the deletion has fired the watch, so this sends no request.
+      session.unwatch(path, watchAgain);
       onRelease?.();
     }
   };

@@ -9,6 +9,7 @@ import { keepUntilRelease } from "./lost-leases.ts";
 import type { NodeNames } from "./recipe-options.ts";
 import { checked } from "../client/call-options.ts";
 import { checkSession } from "./recipe-options.ts";
+import { anyContender } from "./contender-line.ts";
 
 /** Options of a lock. */
 export interface LockOptions {
@@ -95,8 +96,7 @@ export function createExclusiveLock(place: Pick<Contention, "session" | "parent"
     ...place,
     what: "lock",
     kind: { curator: "lock-", kazoo: "__lock__" },
-    // Each contender watches only the one before it, so that a release wakes one client and not all of them.
-    blockedBy: (line) => line.at(-1),
+    isBlockedBy: anyContender,
   });
 }
 
@@ -154,13 +154,13 @@ export function createReadWriteLock(session: Session, path: string, options: Loc
       what: "read lock",
       isShared: true,
       kind: { curator: "__READ__", kazoo: "__rlock__" },
-      blockedBy: (line) => line.findLast(isWriter),
+      isBlockedBy: isWriter,
     }),
     write: lockOf({
       ...shared,
       what: "write lock",
       kind: { curator: "__WRIT__", kazoo: "__lock__" },
-      blockedBy: (line) => line.at(-1),
+      isBlockedBy: anyContender,
     }),
   };
 }

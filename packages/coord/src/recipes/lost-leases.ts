@@ -3,6 +3,7 @@ import { sessionInternals } from "../client/session-warnings.ts";
 import { isConnected, isFinal, type SessionState } from "../core/client/session-state.ts";
 import { parentOf } from "../core/zookeeper-path.ts";
 import { deleteOwnNode } from "./steps.ts";
+import { addStateListener, removeStateListener } from "./state-listeners.ts";
 
 /** A lease that was reported as lost, although its session and its node may live on. */
 interface LostLease {
@@ -29,7 +30,7 @@ export function trackLostLease(session: Session, lease: LostLease): () => void {
   const all = lostLeases.get(events) ?? new Map<LostLease, () => void>();
   const forget = (): void => {
     all.delete(lease);
-    events.off("state", onState);
+    removeStateListener(session, onState);
   };
   const remove = (): void => {
     forget();
@@ -41,7 +42,7 @@ export function trackLostLease(session: Session, lease: LostLease): () => void {
     else if (isConnected(to) && sessionInternals.get(session)?.isOverdue === true) remove();
   };
   lostLeases.set(events, all.set(lease, remove));
-  events.on("state", onState);
+  addStateListener(session, onState);
   return forget;
 }
 

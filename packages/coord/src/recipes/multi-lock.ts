@@ -35,7 +35,8 @@ export interface MultiLease extends AsyncDisposable {
  * ```
  */
 export function acquireAll(locks: readonly Lock[], options: CallOptions = {}): Promise<MultiLease> {
-  return withLimits(checked("acquireAll", options), { what: "locks" }, async (signal) => {
+  const discard = (late: MultiLease): Promise<void> => late.release();
+  return withLimits(checked("acquireAll", options), { what: "locks", discard }, async (signal) => {
     const leases: Lease[] = [];
     const releaseAll = async (): Promise<void> => {
       // The requests leave in this order. Waiting for each reply would only take longer.

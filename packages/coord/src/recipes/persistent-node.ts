@@ -1,11 +1,13 @@
-import { checkOptions } from "@tutti/stdx";
+import { checkOptions, createMutex } from "@tutti/stdx";
 import { isFinal } from "../core/client/session-state.ts";
 import type { CallOptions, Data, Session } from "../client/session.ts";
 import { CoordError } from "../coord-error.ts";
 import { parentOf } from "../core/zookeeper-path.ts";
 import { checkSession, hasCode, waitWithin, withLimits } from "./recipe-options.ts";
-import { deleteReliably, retry, Waiter, whileSessionLasts } from "./steps.ts";
+import { deleteIfOwn, retry, whileSessionLasts } from "./steps.ts";
 import { checked } from "../client/call-options.ts";
+import { Waiter } from "./waiter.ts";
+import { warnOfSession } from "../client/session-warnings.ts";
 
 /** An ephemeral node that is created again whenever it is deleted. */
 export interface PersistentNode extends AsyncDisposable {
@@ -15,7 +17,7 @@ export interface PersistentNode extends AsyncDisposable {
   readonly ready: Promise<void>;
   /** Resolves when the node is no longer kept alive: with the error, or undefined after `close`. */
   readonly stopped: Promise<CoordError | undefined>;
-  /** Replaces the data. */
+  /** Replaces the data. After `close`, or while another session owns the node, it writes nothing, resolves, and warns once. */
   set(data: Data, options?: CallOptions): Promise<void>;
   /**
    * Deletes the node. While no server answers, it resolves when the session is over, because the node is deleted then,
@@ -85,6 +87,7 @@ export function keepNodeAlive(
 ): PersistentNode {
   const stop = new AbortController();
   let content = data;
+  const writes = createMutex();
   const { promise: ready, resolve, reject } = Promise.withResolvers<void>();
   ready.catch(() => undefined);
   const keeper = new NodeKeeper(session, path, {
@@ -103,12 +106,10 @@ export function keepNodeAlive(
   let closing: Promise<void> | undefined;
   const end = (): Promise<void> => {
     stop.abort();
-    return whileSessionLasts(session, async (signal) => {
+    const owner = session.id;
+    return whileSessionLasts(session, async () => {
       await stopped;
-      // A create may have been in flight. After the `sync`, it is applied or never will be.
-      await session.sync(path, { signal });
-      const stat = await session.exists(path, { signal });
-      if (stat?.ephemeralOwner === session.id) await deleteReliably(session, path, { signal });
+      await deleteIfOwn(session, path, owner);
     });
   };
   return {
@@ -122,10 +123,7 @@ export function keepNodeAlive(
         { what: `set ${path}`, session, isWrite: true },
         async (signal) => {
           await ready;
-          await retry(() => session.set(path, next, { signal })).catch((thrown: unknown) => {
-            // The node is being created again with the new data.
-            if (!hasCode(thrown, "no-node")) throw thrown;
-          });
+          await writes.run(() => retry(() => keeper.write(next, signal)));
         },
       );
     },
@@ -150,6 +148,7 @@ class NodeKeeper {
   /** Sessions of this client that owned the node. What is left of them may be replaced at once. */
   readonly #ownSessions = new Set<bigint>();
   #hasExisted = false;
+  #hasWarned = false;
 
   constructor(session: Session, path: string, keeping: Keeping) {
     this.#session = session;
@@ -172,6 +171,39 @@ class NodeKeeper {
         waiter.forget();
       }
     }
+  }
+
+  /**
+   * Sets the data if the node belongs to this session. A write can name a version but no owner, so a gap remains: a node that
+   * replaces this one between the check and the write is overwritten if it has the same version.
+   */
+  async write(data: Data, signal: AbortSignal): Promise<void> {
+    const session = this.#session;
+    const closing = this.#keeping.signal;
+    while (!closing.aborted) {
+      await session.sync(this.#path, { signal });
+      const stat = await session.exists(this.#path, { signal });
+      if (closing.aborted) break;
+      if (stat?.ephemeralOwner !== session.id) {
+        // `run` creates a missing node with the latest data, and so replaces that of an earlier session.
+        if (stat !== undefined && !this.#ownSessions.has(stat.ephemeralOwner))
+          this.#warnOfSkip("another session owns the node");
+        return;
+      }
+      try {
+        await session.set(this.#path, data, { version: stat.version, signal });
+        return;
+      } catch (thrown) {
+        if (!hasCode(thrown, "bad-version", "no-node")) throw thrown;
+      }
+    }
+    this.#warnOfSkip("close() was called");
+  }
+
+  #warnOfSkip(reason: string): void {
+    if (this.#hasWarned) return;
+    this.#hasWarned = true;
+    warnOfSession(this.#session, "TUTTI_SKIPPED_WRITE", `${this.#path} was not updated, because ${reason}`);
   }
 
   /** Returns true if there is nothing to do until the node changes. */

@@ -49,7 +49,7 @@ function nextName({ rank, attempt }: QueueEntry, due: string): string {
  * Creates a queue that processes each item at least once: by priority, and then in the order of arrival. It uses the
  * same nodes as kazoo's LockingQueue.
  *
- * Use it for hundreds of items, not for millions, because each item is a znode, and each waiting consumer reads the
+ * Use it for hundreds of items, not for millions, because each item is a znode, and each waiting session reads the
  * whole list.
  *
  * ```ts

@@ -3,6 +3,7 @@ import { CoordError } from "../coord-error.ts";
 import { checkedTimeoutMs } from "../client/call-limits.ts";
 import type { CallOptions, Session } from "../client/session.ts";
 import { isConnected } from "../core/client/session-state.ts";
+import { addStateListener, removeStateListener } from "./state-listeners.ts";
 
 /** Library whose node names are written. Names of all libraries are understood. */
 export type NodeNames = "curator" | "kazoo";
@@ -11,7 +12,7 @@ export type NodeNames = "curator" | "kazoo";
 const cleanupMsMax = 1000;
 
 /** The caller of several steps, for errors. */
-export interface LimitedWork {
+export interface LimitedWork<T> {
   /** Name for errors, such as `lock /l`. */
   readonly what: string;
   readonly session?: Session;
@@ -19,30 +20,36 @@ export interface LimitedWork {
   readonly isWrite?: boolean;
   /** The part of `timeoutMs` that earlier steps have used. Default 0. */
   readonly spentMs?: number;
+  /** Gives back a result that arrives after an abort or timeout. Required if the caller would have to release the result. */
+  readonly discard?: (late: T) => Promise<void> | undefined;
 }
 
 /**
  * Runs an operation of several steps with one signal and one deadline.
  *
  * After an abort, `run` still deletes its nodes. The call waits for that up to a second while the session is connected.
- * Without a connection it rejects at once, and `run` continues in the background. So `run` must check the signal before
- * it returns something that the caller would have to release.
+ * Without a connection it rejects at once, and `run` continues in the background. If `run` still has a result,
+ * `discard` gets it.
  */
 export async function withLimits<T>(
   options: CallOptions,
-  { what, session, isWrite = false, spentMs = 0 }: LimitedWork,
+  { what, session, isWrite = false, spentMs = 0, discard }: LimitedWork<T>,
   run: (signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
   const { signal } = options;
   const timeoutMs = checkedTimeoutMs(options.timeoutMs);
   const linked = linkSignals([signal], { timeoutMs: timeoutMs && Math.max(0, timeoutMs - spentMs) });
   const abandoned = abandonment(linked.signal, session);
+  let running: Promise<T> | undefined;
   try {
     throwIfAborted(linked.signal, what);
-    const running = run(linked.signal);
-    running.catch(() => undefined);
-    return await Promise.race([running, abandoned.promise]);
+    running = run(linked.signal);
+    const result = await Promise.race([running, abandoned.promise]);
+    if (discard !== undefined) throwIfAborted(linked.signal, what);
+    return result;
   } catch (thrown) {
+    // The caller gets the first error. At the latest, a node that cannot be deleted ends with its session.
+    await Promise.race([running?.then(discard), abandoned.promise]).catch(() => undefined);
     const maybeApplied = thrown === abandonedMark ? isWrite : thrown instanceof CoordError && thrown.maybeApplied;
     // The interrupted step throws `aborted`. Report the timeout instead if that was the cause.
     if (linked.hasTimedOut && signal?.aborted !== true) throw timeoutOf(options, what, maybeApplied);
@@ -88,13 +95,13 @@ function abandonment(signal: AbortSignal, session: Session | undefined): Disposa
   };
   const onAbort = (): void => {
     timer = setTimeout(() => reject(abandonedMark), cleanupMsMax);
-    session?.events.on("state", abandonIfCutOff);
+    if (session !== undefined) addStateListener(session, abandonIfCutOff);
     abandonIfCutOff();
   };
   signal.addEventListener("abort", onAbort, { once: true });
   const dispose = (): void => {
     signal.removeEventListener("abort", onAbort);
-    session?.events.off("state", abandonIfCutOff);
+    if (session !== undefined) removeStateListener(session, abandonIfCutOff);
     clearTimeout(timer);
   };
   return { promise, [Symbol.dispose]: dispose };
@@ -104,7 +111,7 @@ function timeoutOf({ timeoutMs }: CallOptions, what: string, maybeApplied: boole
   return new CoordError("timeout", `${what}: timed out after ${timeoutMs} ms`, { operation: what, maybeApplied });
 }
 
-function abortOf(signal: AbortSignal | undefined, what: string, maybeApplied = false): CoordError {
+export function abortOf(signal: AbortSignal | undefined, what: string, maybeApplied = false): CoordError {
   return new CoordError("aborted", `${what}: the signal was aborted`, {
     operation: what,
     maybeApplied,

@@ -64,6 +64,8 @@ export function createReentrantLock(lock: Lock): Lock {
       if (lease.signal.aborted) {
         // The lease was lost, so acquire the lock again. That must not wait for an outer `hold`.
         closeMark(lease.signal);
+        current.count -= 1;
+        void releaseIfUnused(current, forget);
         forget(current);
         continue;
       }

@@ -7,9 +7,10 @@ import { explainWait } from "./explain-wait.ts";
 import { createLease, type Lease } from "./lease.ts";
 import { createExclusiveLock } from "./lock.ts";
 import { keepUntilRelease, removeLostNodes } from "./lost-leases.ts";
-import { checkSession, throwIfAborted, withLimits } from "./recipe-options.ts";
-import { childrenOf, createMarkedWithParents, deleteOwnNode, Waiter } from "./steps.ts";
+import { checkSession, withLimits } from "./recipe-options.ts";
+import { childrenOf, createMarkedWithParents, deleteOwnNode } from "./steps.ts";
 import { checked } from "../client/call-options.ts";
+import { Waiter } from "./waiter.ts";
 
 /** A limited number of permits. */
 export interface Semaphore {
@@ -81,7 +82,6 @@ export function createSemaphore(
           const names = await childrenOf(session, leases, { watch: waiter.at(leases), signal });
           if (!names.includes(nameOf(own)))
             throw new CoordError("lease-lost", `${own}: its node was deleted`, { path: own });
-          throwIfAborted(signal, "semaphore");
           if (names.length <= permitsMax) return createLease(session, { path: own, czxid: stat.czxid });
           await waiter.wait();
         } finally {
@@ -96,18 +96,28 @@ export function createSemaphore(
   const acquire = async (signal: AbortSignal): Promise<Lease> => {
     // Not `hold`: a permit is valid even if the lock is lost meanwhile, because it counts the permits before it.
     const turn = keepUntilRelease(await lock.acquire({ signal }));
+    let permit: Lease | undefined;
     try {
-      return await takePermit(signal);
+      permit = await takePermit(signal);
+      return permit;
     } finally {
-      await turn.release();
+      await turn.release().catch(async (thrown: unknown) => {
+        await permit?.release();
+        throw thrown;
+      });
     }
   };
+  const discard = (late: Lease): Promise<void> => late.release();
   const name = `semaphore ${path}`;
   return {
     acquire: (limits) => {
-      const waiting = withLimits(checked("semaphore.acquire", limits), { what: name, session }, acquire);
+      const waiting = withLimits(checked("semaphore.acquire", limits), { what: name, session, discard }, acquire);
       return explainWait({ session, parent: leases, what: "semaphore", name }, waiting);
     },
-    count: async (limits) => (await childrenOf(session, leases, checked("semaphore.count", limits))).length,
+    count: async (limits) => {
+      const names = await childrenOf(session, leases, checked("semaphore.count", limits));
+      // The first waiter has a node, too.
+      return Math.min(names.length, permitsMax);
+    },
   };
 }

@@ -1,11 +1,12 @@
 import { offAbort, onAbort, timerMsMax } from "@tutti/stdx";
 import type { CallOptions, Created, CreateOptions, Data, Session } from "../client/session.ts";
 import { createMarked } from "../client/protected-create.ts";
-import { sessionInternals } from "../client/session-warnings.ts";
 import { isFinal, type SessionState } from "../core/client/session-state.ts";
-import { CoordError } from "../coord-error.ts";
 import { parentOf } from "../core/zookeeper-path.ts";
-import { hasCode, throwIfAborted } from "./recipe-options.ts";
+import { hasCode } from "./recipe-options.ts";
+import { despiteOverload } from "../client/despite-overload.ts";
+import { ignore } from "../client/composite-calls.ts";
+import { addStateListener, removeStateListener } from "./state-listeners.ts";
 
 /** Number of lost replies after which a step fails. */
 const attemptsMax = 50;
@@ -48,20 +49,33 @@ export async function whileSessionLasts(
     over.abort();
     ended.resolve();
   };
-  session.events.on("state", onState);
+  addStateListener(session, onState);
   try {
     await Promise.race([steps(over.signal), ended.promise]);
   } catch (thrown) {
     if (!over.signal.aborted && !isFinal(session.state)) throw thrown;
   } finally {
-    session.events.off("state", onState);
+    removeStateListener(session, onState);
   }
 }
 
 /** Deletes an ephemeral node of the session `owner`. Does nothing if that session is over. */
 export async function deleteOwnNode(session: Session, path: string, owner: bigint): Promise<void> {
   if (session.id !== owner) return;
-  await whileSessionLasts(session, (signal) => deleteReliably(session, path, { signal }));
+  await whileSessionLasts(session, (signal) => despiteOverload(() => deleteReliably(session, path, { signal })));
+}
+
+/** Like `deleteOwnNode`, for a name that other sessions use, too. Checks the owner before each attempt. */
+export async function deleteIfOwn(session: Session, path: string, owner: bigint): Promise<void> {
+  if (session.id !== owner) return;
+  const attempt = async (signal: AbortSignal): Promise<void> => {
+    // A write may have been in flight. After the `sync`, it is applied or never will be.
+    await session.sync(path, { signal });
+    const stat = await session.exists(path, { signal });
+    if (stat?.ephemeralOwner === owner)
+      await session.delete(path, { signal }).catch(ignore("no-node", "session-expired"));
+  };
+  await whileSessionLasts(session, (signal) => despiteOverload(() => retry(() => attempt(signal))));
 }
 
 /** Removes options such as the mode, which must not apply to the parents. */
@@ -122,9 +136,10 @@ export async function claim(
       await session.create(path, mark, { mode: "ephemeral", ...options });
       return true;
     } catch (thrown) {
+      if (hasCode(thrown, "connection-lost") && (await despiteOverload(() => isOurs(session, path, mark)))) return true;
       if (attempt === attemptsMax) throw thrown;
       if (hasCode(thrown, "no-node")) await retry(() => session.ensurePath(parentOf(path), limitsOf(options)));
-      else if (hasCode(thrown, "node-exists")) return attempt > 1 && (await isOurs(session, path, mark));
+      else if (hasCode(thrown, "node-exists")) return false;
       else if (!hasCode(thrown, "connection-lost")) throw thrown;
     }
   }
@@ -168,78 +183,4 @@ export function pause(delayMs: number, signal: AbortSignal): Promise<void> {
     onAbort(signal, end);
     if (signal.aborted) end();
   });
-}
-
-/** Waits for the first of several events: a watch, a timer, an abort or the end of the session. */
-export class Waiter {
-  readonly #session: Session;
-  readonly #signal: AbortSignal;
-  readonly #what: string;
-  #isNotified = false;
-  #wake: (() => void) | undefined;
-
-  constructor(session: Session, signal: AbortSignal, what: string) {
-    this.#session = session;
-    this.#signal = signal;
-    this.#what = what;
-  }
-
-  readonly #paths: string[] = [];
-  readonly #timers: NodeJS.Timeout[] = [];
-  /** Ends the wait. */
-  readonly notify = (): void => {
-    this.#isNotified = true;
-    this.#wake?.();
-  };
-
-  /** Returns a callback for a watch at the path. */
-  at(path: string): () => void {
-    this.#paths.push(path);
-    return this.notify;
-  }
-
-  /** Wakes up after a delay. */
-  after(delayMs: number): void {
-    this.#timers.push(setTimeout(this.notify, Math.min(delayMs, timerMsMax)));
-  }
-
-  /**
-   * Removes the watches and timers. Always call it at the end. Otherwise watches of deleted nodes would stay in memory.
-   */
-  forget(): void {
-    for (const path of this.#paths.splice(0)) this.#session.unwatch(path, this.notify);
-    for (const timer of this.#timers.splice(0)) clearTimeout(timer);
-  }
-
-  /** Resolves when a watch or timer fires. Throws `aborted`, or the reason for the end of the session. */
-  async wait(): Promise<void> {
-    const { events } = this.#session;
-    const wake = (): void => this.#wake?.();
-    const onState = ({ to }: { readonly to: SessionState }): void => {
-      if (isFinal(to)) wake();
-    };
-    const isStopped = (): boolean => this.#isNotified || this.#signal.aborted || isFinal(this.#session.state);
-    onAbort(this.#signal, wake);
-    events.on("state", onState);
-    try {
-      if (!isStopped()) {
-        await new Promise<void>((resolve) => {
-          this.#wake = resolve;
-        });
-      }
-    } finally {
-      offAbort(this.#signal, wake);
-      events.off("state", onState);
-    }
-    throwIfAborted(this.#signal, this.#what);
-    if (!this.#isNotified) throw endError(this.#session, this.#what);
-  }
-}
-
-function endError(session: Session, what: string): CoordError {
-  const { state } = session;
-  const code = state === "closed" ? "closed" : state === "refused" ? "auth-failed" : "session-expired";
-  const refusal = state === "refused" ? sessionInternals.get(session)?.refusal : undefined;
-  const reason = refusal === undefined ? "" : `, because ${refusal}`;
-  return new CoordError(code, `${what}: the session has ended${reason}`, { operation: what });
 }

@@ -1,8 +1,10 @@
 import type { CallOptions, Data, Session } from "../client/session.ts";
 import { childPath } from "../core/zookeeper-path.ts";
-import { type ClaimedItem, claimItem, keepUnlessAborted } from "./claimed-item.ts";
+import { type ClaimedItem, claimItem } from "./claimed-item.ts";
 import { hasCode, withLimits } from "./recipe-options.ts";
-import { retry, Waiter } from "./steps.ts";
+import { retry } from "./steps.ts";
+import { Waiter } from "./waiter.ts";
+import { createSessionMaps } from "../client/shared-work.ts";
 
 /** An item as its name describes it. */
 export interface QueueEntry {
@@ -27,6 +29,14 @@ export interface QueueLayout {
   readonly nextName: (entry: QueueEntry, due: string) => string;
 }
 
+export interface TakenItem {
+  readonly item: ClaimedItem;
+  readonly entry: QueueEntry;
+}
+
+/** The calls of a session that wait at each queue, in order. Only the first reads the queue, so a new item wakes one of them. */
+const takersOf = createSessionMaps<Set<Waiter>>();
+
 /** Adds an item whose name starts with `name`. */
 export async function putItem(
   { session, path }: QueueLayout,
@@ -44,22 +54,38 @@ export async function putItem(
 }
 
 /** Waits for an available item and claims it. */
-export function takeItem(layout: QueueLayout, options: CallOptions): Promise<{ item: ClaimedItem; entry: QueueEntry }> {
+export function takeItem(layout: QueueLayout, options: CallOptions): Promise<TakenItem> {
   const { session, path } = layout;
   const what = `${layout.what} ${path}`;
-  return withLimits(options, { what, session }, async (signal) => {
+  const discard = ({ item }: TakenItem): Promise<void> => item.release();
+  return withLimits(options, { what, session, discard }, async (signal) => {
     for (const name of ["entries", "taken"]) await retry(() => session.ensurePath(childPath(path, name)));
-    for (;;) {
-      const waiter = new Waiter(session, signal, what);
-      try {
-        const taken = await takeDue(layout, waiter, signal);
-        if (taken !== undefined) return taken;
-        await waiter.wait();
-      } finally {
-        waiter.forget();
-      }
+    const turn = new Waiter(session, signal, what);
+    const takers = takersOf(session).get(what) ?? new Set<Waiter>();
+    takersOf(session).set(what, takers.add(turn));
+    try {
+      if (takers.size > 1) await turn.wait();
+      return await waitForItem(layout, signal, what);
+    } finally {
+      takers.delete(turn);
+      const [first] = takers;
+      if (first === undefined) takersOf(session).delete(what);
+      else first.notify();
     }
   });
+}
+
+async function waitForItem(layout: QueueLayout, signal: AbortSignal, what: string): Promise<TakenItem> {
+  for (;;) {
+    const waiter = new Waiter(layout.session, signal, what);
+    try {
+      const taken = await takeDue(layout, waiter, signal);
+      if (taken !== undefined) return taken;
+      await waiter.wait();
+    } finally {
+      waiter.forget();
+    }
+  }
 }
 
 /** Claims the first available item. undefined if there is none. Then the waiter wakes up when there may be one. */
@@ -67,7 +93,7 @@ async function takeDue(
   { session, path, parse, nextName }: QueueLayout,
   waiter: Waiter,
   signal: AbortSignal,
-): Promise<{ item: ClaimedItem; entry: QueueEntry } | undefined> {
+): Promise<TakenItem | undefined> {
   const entries = childPath(path, "entries");
   const taken = childPath(path, "taken");
   const names = await session.children(entries, { watch: waiter.at(entries), signal });
@@ -88,9 +114,7 @@ async function takeDue(
       attempt,
       nextEntry,
     });
-    if (item === undefined) continue;
-    await keepUnlessAborted(item, signal);
-    return { item, entry };
+    if (item !== undefined) return { item, entry };
   }
   if (Number.isFinite(nextDueMs)) waiter.after(Math.max(0, nextDueMs - Date.now()));
   return undefined;

@@ -12,6 +12,7 @@ import type { Lease } from "./lease.ts";
 import { lockPathOf } from "./lock-name.ts";
 import { keepUntilRelease } from "./lost-leases.ts";
 import { checkSession, hasCode } from "./recipe-options.ts";
+import { anyContender, type BlockingRule } from "./contender-line.ts";
 
 /**
  * Options of `withLock`. `timeoutMs` and `signal` limit the time to connect and to wait, but not the function. The connection and the
@@ -39,6 +40,7 @@ const optionRules: OptionRules<WithLockOptions> = {
 /** Time for the connection and the first attempt, however short `timeoutMs` is. A cold start must not make a free lock look busy. */
 export const attemptMsMin = 1000;
 const readKinds: ReadonlySet<string> = new Set(["__READ__", "__rlock__"]);
+const isExclusive: BlockingRule = ({ kind }) => !readKinds.has(kind);
 
 /**
  * Takes a lock by its name, runs a function, and releases the lock. Returns the function's result. It opens and closes a session
@@ -146,6 +148,6 @@ function contentionOf(session: Session, parent: string, isShared: boolean): Cont
     names: "curator",
     kind: { curator: kind, kazoo: kind },
     data: "",
-    blockedBy: (line) => line.findLast((other) => !(isShared && readKinds.has(other.kind))),
+    isBlockedBy: isShared ? isExclusive : anyContender,
   };
 }
