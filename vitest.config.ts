@@ -72,7 +72,9 @@ export default defineConfig({
           dir: `packages/${name}`,
           include: ["test/**/*.test.ts"],
           exclude: [
-            "**/*.{long,isolated,plants}.test.ts",
+            "**/*.{isolated,plants}.test.ts",
+            // Recipes must leave nothing behind on other kinds of servers, either.
+            target === undefined ? "**/*.long.test.ts" : "**/!(leftovers).long.test.ts",
             ...otherTargets,
             ...otherNodes.map((file) => file.replace(`packages/${name}/`, "")),
           ],
