@@ -44,6 +44,14 @@ export const simSuites: readonly Suite[] = [
   },
   {
     kind: "sim",
+    name: "coord-paxos",
+    about: "the nightly run of coord --protocol paxos",
+    program: "packages/coord/test/sim/main.ts",
+    nightly: "--protocol paxos --seeds 300",
+    short: "--protocol paxos --seeds 30",
+  },
+  {
+    kind: "sim",
     name: "cluster",
     about: "masters, drivers and workers under seeded faults",
     program: "packages/runtime/test/sim/main.ts",

@@ -243,6 +243,15 @@ export const suites: readonly Suite[] = [
   },
   {
     kind: "interop",
+    name: "kazoo-paxos",
+    about: "the nightly run of kazoo --paxos",
+    program: "packages/coord/test/kazoo/main.ts",
+    tools: ["venv"],
+    nightly: "--paxos",
+    short: "--paxos --sample",
+  },
+  {
+    kind: "interop",
     name: "curator",
     about: "Curator's own tests with our servers",
     program: "packages/coord/test/curator/main.ts",

@@ -24,7 +24,7 @@ import { messageOf, withoutCode } from "@tutti/stdx";
  * - `storage-in-use`: Another replica uses the directory. Nothing was read or written. Remedy: Stop the process that
  *   the message names, or use another directory.
  * - `storage-damaged`: Durable data cannot be read, and no other member has a copy. Nothing was written. Remedy:
- *   Restore the directory from a backup.
+ *   Restore the directory from a backup, or keep its readable part with `recoverQuorum` and `acceptsDamage`.
  * - `history-mismatch`: The leader's history contradicts the entries that this replica has applied. The replica has
  *   stopped. Remedy: Find out which directory was replaced or restored. Start the wrong member with an empty one.
  * - `malformed-message`: A peer sent an invalid message, and its link was closed. Remedy: Check that the address

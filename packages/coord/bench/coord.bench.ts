@@ -109,6 +109,29 @@ async function casesFor(
   return cases;
 }
 
+/** Both ensembles are new, so that neither is warmer or has a larger tree. */
+async function paxosBesideZab(closers: (() => Promise<void>)[], processIds: number[]): Promise<BenchmarkCase> {
+  const open = async (protocol: string): Promise<Load> => {
+    const servers = await startServers(ourCommand, 3, `tutti.protocol=${protocol}\n`);
+    closers.push(() => servers.close());
+    processIds.push(...servers.processes.map(({ id }) => id));
+    const load = await Load.open(servers.connectString, 64);
+    closers.push(() => load[Symbol.asyncDispose]());
+    return load;
+  };
+  const [onPaxos, onZab] = [await open("paxos"), await open("zab")];
+  const unitCount = 30_000;
+  return {
+    name: "set on Paxos, 3 servers, 64 connections x 16",
+    unit: "operations",
+    unitCount,
+    reference: "Tutti on ZAB",
+    runOurs: () => onPaxos.run("set", 16, unitCount),
+    runReference: () => onZab.run("set", 16, unitCount),
+    targetRatioMax: 1.2,
+  };
+}
+
 /** Returns the sum of the servers' peak memory in MiB. Only on Linux. */
 function peakMiB({ processes }: ServersUnderLoad): number {
   return Math.round(processes.reduce((sum, { id }) => sum + memoryOfProcess(id).peakBytes, 0) / 2 ** 20);
@@ -153,6 +176,7 @@ export const benchmark: Benchmark = {
         if (servers > 1) cases.push(...handovers({ ...addresses, apache: both.apache.connectString }, closers));
         processIds.push(...[both.ours, both.apache, etcd].flatMap((one) => one.processes.map(({ id }) => id)));
       }
+      cases.push(await paxosBesideZab(closers, processIds));
       // These ensembles have no other clients, which would all connect again after each kill.
       const killed = [
         await startServers(ourCommand, 3),

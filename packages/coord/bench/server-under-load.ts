@@ -1,4 +1,4 @@
-import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
+import { appendFile, mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePorts } from "@tutti/testkit";
@@ -50,12 +50,16 @@ export function connectSoon(connectString: string): Promise<Session> {
   return untilDone(() => connect(connectString, { sessionTimeoutMs: 30_000, connectTimeoutMs: 500, backoffMsMax: 10 }));
 }
 
-export async function startServers(program: Command, count: number): Promise<ServersUnderLoad> {
+/** `settings`: further lines of each `zoo.cfg`. */
+export async function startServers(program: Command, count: number, settings: string = ""): Promise<ServersUnderLoad> {
   const directory = await mkdtemp(join(tmpdir(), "tutti-bench-"));
   const ports = await freePorts(count * 3);
   const processes: ServerProcess[] = [];
-  for (let id = 1; id <= count; id += 1)
-    processes.push(new ServerProcess([...program, await configure(directory, id, ports)]));
+  for (let id = 1; id <= count; id += 1) {
+    const config = await configure(directory, id, ports);
+    await appendFile(config, settings);
+    processes.push(new ServerProcess([...program, config]));
+  }
   const connectString = processes.map((_, index) => `127.0.0.1:${ports[3 * index]}`).join();
   const close = async (): Promise<void> => {
     for (const server of processes) await server.kill();

@@ -31,6 +31,8 @@ export const warningCodes = [
   "TUTTI_OPERATION",
   "TUTTI_DIFFERENT_STATE",
   "TUTTI_STATE_VIEW",
+  "TUTTI_DAMAGED_FILE",
+  "TUTTI_CLOCK_AHEAD",
 ] as const;
 
 export type WarningCode = (typeof warningCodes)[number];

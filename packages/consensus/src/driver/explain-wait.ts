@@ -12,7 +12,13 @@ export interface WaitFacts {
 }
 
 /** Says for people why a replica cannot end a call, and what helps. undefined: there is no visible reason. */
-export function explainWait({ status, configuration, linked, delay }: WaitFacts): string | undefined {
+export function explainWait(facts: WaitFacts): string | undefined {
+  const reason = findReason(facts);
+  const { damagedMembers } = facts.status;
+  return reason === undefined || damagedMembers === undefined ? reason : `${reason}; ${damagedMembers}`;
+}
+
+function findReason({ status, configuration, linked, delay }: WaitFacts): string | undefined {
   const { id, role, leader, acceptedEpoch, voting, isRemoved } = status;
   const since = `the configuration at ${formatZxid(configuration.position)}`;
   if (isRemoved)

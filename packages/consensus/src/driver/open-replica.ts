@@ -8,7 +8,6 @@ import {
   withLogger,
 } from "@tutti/stdx";
 import type { NodeId } from "../core/entry.ts";
-import { type Members, membersOf } from "../core/configuration.ts";
 import { ConsensusError, invalidOptions } from "../consensus-error.ts";
 import { resetMarkOn } from "../log/reset-mark.ts";
 import { checkCluster } from "../log/cluster-name.ts";
@@ -17,6 +16,7 @@ import type { Clock } from "../ports/clock.ts";
 import type { Logger } from "../ports/logger.ts";
 import { type MemberList, parseMembers, problemsOfMembers } from "./change-members.ts";
 import type { Companion } from "./companion.ts";
+import { rejectLoneDamage } from "./damage-messages.ts";
 import type { Disk } from "../ports/disk.ts";
 import { type HeldDisk, holdDisk } from "./hold-disk.ts";
 import type { Transport } from "../ports/transport.ts";
@@ -28,8 +28,14 @@ import type { Replica } from "./replica.ts";
 import { tickMsDefault } from "./ticks-of.ts";
 import { ReplicaDriver, type DriverSettings } from "./replica-driver.ts";
 import { formatToken } from "../history/history.ts";
-import { type Identity, readDurableEnd, readIdentity } from "../history/identity-file.ts";
+import { type Identity, readIdentity, readIdentityFile } from "../history/identity-file.ts";
 import { IdentityStore } from "../history/identity-store.ts";
+import {
+  checkProtocolChange,
+  type MarkedProtocol,
+  readProtocolMark,
+  writeProtocolMark,
+} from "../history/protocol-mark.ts";
 
 const optionNames: OptionNames<ReplicaOptions> = {
   id: true,
@@ -50,6 +56,7 @@ const optionNames: OptionNames<ReplicaOptions> = {
   machineStallMs: true,
   addresses: true,
   growsStandalone: true,
+  protocolMark: true,
   companion: true,
   clock: true,
 };
@@ -114,6 +121,11 @@ export interface ReplicaOptions<M extends AsyncMachine = Machine> {
    * @internal
    */
   readonly growsStandalone?: boolean;
+  /**
+   * The protocol that the directory and the other members must have. Default: it is not checked.
+   * @internal
+   */
+  readonly protocolMark?: MarkedProtocol;
   /**
    * The companion of a typed machine.
    * @internal
@@ -180,12 +192,18 @@ async function openOn(
   options: ReplicaOptions<AsyncMachine>,
   settings: DriverSettings,
 ): Promise<ReplicaDriver> {
-  const { id: node, bootstrap = false, transport, segmentBytes, machine, protocol, companion } = options;
+  const { id: node, bootstrap = false, transport, segmentBytes, machine, protocol, protocolMark, companion } = options;
   const isStreamed = machine.restoreStream !== undefined;
   const markAsOurs = await checkCluster(disk, transport.cluster);
-  const check = refuseDamage(node, settings.members);
+  const file = await readIdentityFile(disk);
+  const marked = protocolMark && (await readProtocolMark(disk));
+  const change = protocolMark && marked && marked !== protocolMark ? { from: marked, to: protocolMark } : undefined;
+  const check: WalOptions["check"] = (recovery) => {
+    if (change !== undefined) checkProtocolChange(recovery, file.identity, change);
+    rejectLoneDamage(recovery, node, settings.members);
+  };
   const segment = segmentBytes === undefined ? {} : { segmentBytes };
-  const durableEnd = await readDurableEnd(disk);
+  const durableEnd = file.identity?.durableEnd;
   // `close` lives as long as the replica. It must not refer to the recovered state, which holds all bytes of the log.
   const { recovered, stored, ...wal } = await openLog(
     { disk, node, bootstrap, check, isStreamed, durableEnd, ...segment },
@@ -201,6 +219,7 @@ async function openOn(
   };
   try {
     await markAsOurs();
+    if (change !== undefined) await writeProtocolMark(disk, change.to);
     const runner = new MachineRunner({
       machine,
       wal,
@@ -213,7 +232,14 @@ async function openOn(
     await companion?.open(disk);
     const identity = new IdentityStore(disk, stored, runner.history, wal.durableEnd);
     await completeIdentity(identity, options, settings);
-    return new ReplicaDriver(options, settings, { wal: { ...wal, recovered, close }, runner, activity, identity });
+    const harmlessDamage = [wal.report.harmlessDamage, file.problem].filter(Boolean).join("; ");
+    const report = { ...wal.report, ...(harmlessDamage !== "" && { harmlessDamage }) };
+    return new ReplicaDriver(options, settings, {
+      wal: { ...wal, report, recovered, close },
+      runner,
+      activity,
+      identity,
+    });
   } catch (thrown) {
     await wal.close();
     throw thrown;
@@ -258,21 +284,6 @@ async function completeIdentity(
   if (history === undefined && tokens.length === 0) identity.change({ tokens: [formatToken(clock.drawName())] });
   // The others recognize data without an id only by its token, so that must be durable before they see it.
   if (identity.hasChanges && (isUpgrade || isAlone)) await identity.save();
-}
-
-/**
- * Refuses damaged data if no other member can have a copy, because the replica would then wait forever. Members are
- * looked up in the options and in the readable part of the log; observers count, too.
- */
-function refuseDamage(node: NodeId, initial: Members): NonNullable<WalOptions["check"]> {
-  return ({ log }, { damage }) => {
-    if (damage === undefined) return;
-    const read = [log.snapshot.configuration, ...log.entries.map(({ configuration }) => configuration)];
-    const known = [{ ...initial, outgoing: undefined }, ...read.filter((one) => one !== undefined)];
-    if (known.some((one) => [...membersOf(one)].some((member) => member !== node))) return;
-    const remedy = "restore a backup, or remove the files to start with an empty replica";
-    throw new ConsensusError("storage-damaged", `no other member has a copy of the damaged data: ${damage}; ${remedy}`);
-  };
 }
 
 /** `parseOptions` checks these, so that one error has all problems. */

@@ -1,13 +1,12 @@
-import { checkOptions, type OptionNames } from "@tutti/stdx";
+import { checkOptions, type OptionNames, warnLate } from "@tutti/stdx";
 import { ConsensusError } from "../consensus-error.ts";
 import { type AcceptedEntry, chosenBallot } from "../core/accepted-entry.ts";
 import type { Write } from "../core/effects.ts";
 import { type Entry, type NodeId, unnamedClient } from "../core/entry.ts";
 import type { RecoveredLog } from "../core/log-mirror.ts";
-import type { RecoveredState } from "../core/replica-core.ts";
 import { barrierOf } from "../core/slot-paxos/slot-state.ts";
 import { type Zxid, zxidOf } from "../core/zxid.ts";
-import type { RecoveryReport } from "../log/recover.ts";
+import type { Recovery } from "../log/recover.ts";
 import { openWal } from "../log/wal.ts";
 import type { Disk } from "../ports/disk.ts";
 import { holdDisk } from "./hold-disk.ts";
@@ -18,7 +17,7 @@ import { readDurableEnd } from "../history/identity-file.ts";
 import { encodeJson } from "../wire/json-bytes.ts";
 import { processClock } from "./process-clock.ts";
 
-const optionNames: OptionNames<RecoverQuorumOptions> = { id: true, storage: true, protocol: true };
+const optionNames: OptionNames<RecoverQuorumOptions> = { id: true, storage: true, protocol: true, acceptsDamage: true };
 
 /** Options of {@link recoverQuorum}. */
 export interface RecoverQuorumOptions {
@@ -28,6 +27,11 @@ export interface RecoverQuorumOptions {
   readonly storage: Disk;
   /** The protocol of the ensemble. */
   readonly protocol: Protocol;
+  /**
+   * True continues with the readable part of a damaged directory, and deletes the rest, so copy the directory first. Default
+   * false: damage is rejected, unless a start of the member has already reported it.
+   */
+  readonly acceptsDamage?: boolean;
 }
 
 /** The lost members may have used epochs that the survivor has not seen. The new epoch stays clear of them. */
@@ -64,13 +68,22 @@ const epochGap = 65_536;
  * ```
  */
 export async function recoverQuorum(options: RecoverQuorumOptions): Promise<{ readonly position: Zxid }> {
-  checkOptions("recoverQuorum", options, optionNames);
+  checkOptions("recoverQuorum", options, optionNames, { flags: ["acceptsDamage"] });
   const { id, storage, protocol } = options;
+  const acceptsDamage = options.acceptsDamage === true;
   const hasSlots = !protocol.capabilities.primaryOrder;
   const { disk, release } = await holdDisk(storage);
   try {
-    const check = (state: RecoveredState, report: RecoveryReport): void => checkSurvivor(state, report, hasSlots);
-    const wal = await openWal({ disk, node: id, isStreamed: true, check, durableEnd: await readDurableEnd(disk) });
+    const check = (recovery: Recovery): void => checkSurvivor(recovery, hasSlots, acceptsDamage);
+    const durableEnd = await readDurableEnd(disk);
+    const wal = await openWal({
+      disk,
+      node: id,
+      isStreamed: true,
+      check,
+      durableEnd,
+      needsNewestSnapshot: acceptsDamage,
+    });
     try {
       const { log, epochs } = wal.recovered;
       const epoch = epochs.accepted + epochGap;
@@ -79,6 +92,11 @@ export async function recoverQuorum(options: RecoverQuorumOptions): Promise<{ re
       await wal.persist([{ kind: "epochs", epochs: { ...epochs, accepted: epoch } }]);
       await wal.persist([write, { kind: "epochs", epochs: { accepted: epoch, current: epoch, voting: true } }]);
       await wal.seal();
+      if (wal.report.damage !== undefined)
+        warnLate(
+          "TUTTI_DAMAGED_FILE",
+          `recoverQuorum has kept only the readable part of member ${id}: ${wal.report.damage}`,
+        );
       return { position };
     } finally {
       await wal.close();
@@ -90,8 +108,15 @@ export async function recoverQuorum(options: RecoverQuorumOptions): Promise<{ re
   }
 }
 
-function checkSurvivor({ log }: RecoveredState, { damage }: RecoveryReport, hasSlots: boolean): void {
-  if (damage !== undefined) throw new ConsensusError("storage-damaged", `cannot recover from this member: ${damage}`);
+function checkSurvivor(
+  { state: { log }, report, isDamageNew }: Recovery,
+  hasSlots: boolean,
+  acceptsDamage: boolean,
+): void {
+  if (isDamageNew && !acceptsDamage) {
+    const remedy = "recover another member, or pass acceptsDamage: true to keep only the readable part";
+    throw new ConsensusError("storage-damaged", `cannot recover from this member: ${report.damage}; ${remedy}`);
+  }
   if (log.snapshot.position === 0n && log.entries.length === 0 && log.slots === undefined) {
     throw new ConsensusError("storage-foreign", "cannot recover from this member: its log is empty");
   }

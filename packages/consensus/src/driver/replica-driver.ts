@@ -17,6 +17,7 @@ import { type MemberList, parseMembers, problemsOfMembers, strictChange } from "
 import { ownBytes } from "./call-machine.ts";
 import { chooseSuccessor } from "./choose-successor.ts";
 import type { Companion, CompanionHost } from "./companion.ts";
+import { damageWarningOf } from "./damage-messages.ts";
 import { explainWait } from "./explain-wait.ts";
 import type { DiskActivity } from "./hold-disk.ts";
 import { createLeaderHooks } from "./leader-hooks.ts";
@@ -132,6 +133,8 @@ export class ReplicaDriver implements Replica {
       listed: settings.members,
       addresses: options.addresses?.listed ?? {},
       bootstrap: options.bootstrap === true,
+      protocol: options.protocolMark === "zab" ? undefined : options.protocolMark,
+      damage: log.damage,
       core: () => this.#core,
       isSlow: () => this.#progress.isMachineSlow,
       greetForCompanion: () => this.#companion?.greeting,
@@ -190,6 +193,17 @@ export class ReplicaDriver implements Replica {
     this.#stopTicks = clock.every(settings.tickMs, () => this.#tick());
     this.#companion?.attach(this.#companionHost());
     this.#perform();
+    this.#warnOfDamage();
+  }
+
+  #warnOfDamage(): void {
+    const warning = damageWarningOf(this.#wal.report);
+    if (warning === undefined) return;
+    // The program adds its listeners after the replica has opened.
+    this.#clock.soon(() => {
+      this.#warn(warning, "TUTTI_DAMAGED_FILE");
+      this.#emitEvents([]);
+    });
   }
 
   #companionHost(): CompanionHost {
@@ -276,8 +290,11 @@ export class ReplicaDriver implements Replica {
     const { report: recovery } = this.#wal;
     const counts = { ...this.#counts, persists: this.#writer.persists };
     const followers = this.#core.followers?.() ?? [];
+    const status = this.#core.status();
+    const damagedMembers = status.leader === undefined ? this.#keeper.damagedMembers : undefined;
     return {
-      ...this.#core.status(),
+      ...status,
+      ...(damagedMembers !== undefined && { damagedMembers }),
       applied: this.#runner.applied,
       followers,
       isRemoved: this.#isRemoved,

@@ -94,7 +94,9 @@ export interface ReplicaStatus extends CoreStatus {
   readonly rejections: readonly { readonly id: NodeId; readonly reason: string }[];
   /** Describes a state machine or disk that has made no progress for `machineStallMs`, for health checks; else undefined. */
   readonly stall: string | undefined;
-  /** For a typed machine: the version that is in force on this replica. */
+  /** While there is no leader: describes the connected members, this one included, that damage has cost their vote. */
+  readonly damagedMembers?: string;
+  /** For a typed machine: the version that is in force on this replica. undefined: the replica has to catch up to know it. */
   readonly version?: number;
   /** For a typed machine: the first call that had another outcome on this replica. undefined: none is known. */
   readonly difference?: { readonly command: string; readonly position: Zxid } | undefined;

@@ -16,6 +16,10 @@ export interface Greeting extends Pick<Identity, "history" | "tokens" | "isUpgra
   readonly isSlow: boolean;
   /** True if the sender is the only voter of its log, and its options request more. */
   readonly isGrowing?: boolean;
+  /** Set only by a server that marks its protocol, and does not use ZAB. */
+  readonly protocol?: string | undefined;
+  /** The damage for which the sender has no vote. */
+  readonly damage?: string | undefined;
   /** The greeting of the sender's companion. */
   readonly companion?: unknown;
 }
@@ -52,6 +56,10 @@ function differenceOf(own: Greeting, peer: Greeting): string | undefined {
 
 /** Returns why two members must not vote or synchronize together; undefined if they may. Both come to the same result. */
 export function conflictBetween(own: Greeting, peer: Greeting, peerId: NodeId): string | undefined {
+  if (own.protocol !== peer.protocol) {
+    const protocols = `it uses the protocol ${peer.protocol ?? "zab"}, and this member uses ${own.protocol ?? "zab"}`;
+    return `member ${peerId} is rejected: ${protocols}; configure the same protocol on all members`;
+  }
   const difference = differenceOf(own, peer);
   if (difference === undefined) return undefined;
   const remedy = "start the member that has the wrong data with its own directory, or with an empty one";

@@ -181,6 +181,11 @@ export class HistoryGate implements Transport {
       if (greeting === undefined) peer.ungreetedTicks ??= 0;
       return greeting !== undefined;
     }
+    if (greeting === undefined && this.#parts.greet().protocol !== undefined) {
+      // A release without greetings has only ZAB.
+      peer.ungreetedTicks ??= 0;
+      return false;
+    }
     if (greeting === undefined && !this.#parts.identity.current.isUpgrade) this.#change({ isUpgrade: true });
     if (greeting?.history === undefined) return true;
     if (!this.#check(id, peer, this.#parts.greet())) return false;

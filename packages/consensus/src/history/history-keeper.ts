@@ -22,6 +22,8 @@ export interface KeeperParts extends Omit<RecordWriterParts, "listings">, Pick<G
   readonly addresses: Addresses;
   readonly transport: Transport;
   readonly core: () => ReplicaCore<ReplicaMessage>;
+  readonly protocol: Greeting["protocol"];
+  readonly damage: () => Greeting["damage"];
   readonly isSlow: () => boolean;
   /** Returns the greeting of the companion; undefined if there is none. */
   readonly greetForCompanion: () => unknown;
@@ -45,6 +47,7 @@ export class HistoryKeeper {
   readonly initialMembers: Members;
   readonly #parts: KeeperParts;
   #ticks = 0;
+  #announcedDamage: string | undefined;
   #hasWritten = false;
   #isListChecked = false;
   #isUpgradeReported = false;
@@ -59,6 +62,7 @@ export class HistoryKeeper {
 
   constructor(parts: KeeperParts) {
     this.#parts = parts;
+    this.#announcedDamage = parts.damage();
     this.initialMembers = parts.identity.current.members ?? parts.listed;
     this.gate = new HistoryGate({ ...parts, greet: () => this.#greet() });
     this.records = new RecordWriter({ ...parts, listings: () => this.#listings() });
@@ -73,6 +77,17 @@ export class HistoryKeeper {
   /** True if only lists can have removed this member, and only before this run. It lists itself, so it waits to be added again. */
   get mayReturn(): boolean {
     return !this.#hasServed && this.#parts.identity.current.history?.isReconfigured === false;
+  }
+
+  /** Describes the damage of this member and of the linked ones; undefined if none is damaged. */
+  get damagedMembers(): string | undefined {
+    const all = [[this.#parts.id, { damage: this.#parts.damage() }] as const, ...this.gate.greetings];
+    const lines = all.flatMap(([id, { damage }]) =>
+      damage === undefined
+        ? []
+        : [`member ${id} has no vote until it has caught up, because its data is damaged (${damage})`],
+    );
+    return lines.length === 0 ? undefined : lines.join("; ");
   }
 
   /** Returns what the next write of the log must wait for; undefined if it can start. */
@@ -98,6 +113,8 @@ export class HistoryKeeper {
   tick(): void {
     this.#ticks += 1;
     this.gate.tick();
+    if (this.#announcedDamage !== this.#parts.damage()) this.gate.announce();
+    this.#announcedDamage = this.#parts.damage();
     const core = this.#parts.core();
     this.#hasServed ||= core.isInStep && membersOf(core.configuration).has(this.#parts.id);
     if (this.#isGrowing()) this.#watchGrowth();
@@ -226,7 +243,7 @@ export class HistoryKeeper {
   }
 
   #greet(): Greeting {
-    const { identity, core, listed, addresses, isSlow, bootstrap } = this.#parts;
+    const { identity, core, listed, addresses, isSlow, bootstrap, protocol, damage } = this.#parts;
     const { history, tokens, isUpgrade, isOrphan = false } = identity.current;
     const { logged, voting } = core().status();
     // A voter that has met all others belongs to their history, even before it has any entry.
@@ -234,6 +251,18 @@ export class HistoryKeeper {
     const isBlank = isOrphan || (logged === 0n && !hasMetAll);
     const growth = voting && this.#isGrowing() && { isGrowing: true };
     const companion = this.#parts.greetForCompanion();
-    return { history, tokens, isUpgrade, isBlank, listed, addresses, isSlow: isSlow(), ...growth, companion };
+    return {
+      history,
+      tokens,
+      isUpgrade,
+      isBlank,
+      listed,
+      addresses,
+      isSlow: isSlow(),
+      ...growth,
+      companion,
+      protocol,
+      damage: damage(),
+    };
   }
 }

@@ -62,9 +62,21 @@ export function decodeIdentity(bytes: Uint8Array | undefined): Identity | undefi
   throw new ConsensusError("storage-foreign", `${problem}; upgrade this member`);
 }
 
+/** Reads the file alone. `problem` is set if it exists, but is corrupt. */
+export async function readIdentityFile(
+  disk: Disk,
+): Promise<{ readonly identity: Identity | undefined; readonly problem?: string }> {
+  const bytes = await disk.read(fileName);
+  const identity = decodeIdentity(bytes);
+  return {
+    identity,
+    ...(bytes !== undefined && identity === undefined && { problem: `the file ${fileName} is corrupt` }),
+  };
+}
+
 /** Returns the end that the log of a directory must reach; undefined if none is stored. */
 export async function readDurableEnd(disk: Disk): Promise<DurableEnd | undefined> {
-  return decodeIdentity(await disk.read(fileName))?.durableEnd;
+  return (await readIdentityFile(disk)).identity?.durableEnd;
 }
 
 /** Returns the entries of a log of any protocol in order, committed or not. */
@@ -82,7 +94,11 @@ export async function readIdentity(disk: Disk, { log, epochs }: RecoveredState):
   // The file may have outlived a log that was deleted.
   if (isUnused && (!epochs.voting || stored?.history !== undefined)) return { tokens: [], isUpgrade: false };
   const wasStandalone = bytes === undefined && !isUnused && (await disk.read(standaloneMark)) !== undefined;
-  let identity: Identity = stored ?? { tokens: [], isUpgrade: !isUnused, isOrphan: bytes !== undefined };
+  let identity: Identity = stored ?? {
+    tokens: [],
+    isUpgrade: !isUnused,
+    isOrphan: bytes !== undefined || (isEmpty && !epochs.voting),
+  };
   if (wasStandalone) identity = { ...identity, wasStandalone };
   for (const entry of entries) {
     const record = recordOf(entry);

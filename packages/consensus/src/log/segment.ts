@@ -204,3 +204,12 @@ function countTorn(bytes: Uint8Array, start: number): number {
   while (end > start && bytes[end - 1] === 0) end -= 1;
   return end - start;
 }
+
+export function segmentName(number: number): string {
+  return `log-${number.toString().padStart(10, "0")}`;
+}
+
+export function parseSegmentName(name: string): number | undefined {
+  const match = /^log-(\d{10})$/.exec(name);
+  return match?.[1] === undefined ? undefined : Number(match[1]);
+}

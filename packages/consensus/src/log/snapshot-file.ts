@@ -100,6 +100,11 @@ export function decodeSnapshot(bytes: Uint8Array): Snapshot | undefined {
   return { position: view.getBigUint64(16, true), chunks, ...(configuration === undefined ? {} : { configuration }) };
 }
 
+/** Returns the member that has written a snapshot file; undefined if the file is invalid. */
+export function decodeSnapshotOwner(bytes: Uint8Array): number | undefined {
+  return decodeSnapshot(bytes) && Number(new DataView(bytes.buffer, bytes.byteOffset).getBigUint64(8, true));
+}
+
 /** Returns a file name. Names sort by position. */
 export function snapshotName(position: Zxid): string {
   return `snapshot-${position.toString(16).padStart(16, "0")}`;

@@ -2,30 +2,24 @@ import { assert, isOutOfSpace } from "@tutti/stdx";
 import type { Epochs, Write } from "../core/effects.ts";
 import type { Snapshot } from "../core/entry.ts";
 import type { RecoveredState } from "../core/replica-core.ts";
-import type { Zxid } from "../core/zxid.ts";
+import { laterOf, type Zxid } from "../core/zxid.ts";
 import type { Disk, DiskFile } from "../ports/disk.ts";
 import { encodeRecords, type LogRecord } from "./record-codec.ts";
-import {
-  recover,
-  segmentName,
-  type DurableEnd,
-  type KnownSegment,
-  type LogTail,
-  type OpenEnd,
-  type RecoverOptions,
-  type RecoveryReport,
-} from "./recover.ts";
+import { recover, type DurableEnd, type RecoverOptions, type Recovery, type RecoveryReport } from "./recover.ts";
 import {
   alignedBytes,
   batchHeaderBytes,
   encodeBatch,
   encodeSegmentHeader,
   segmentHeaderBytes,
+  segmentName,
   segmentSalt,
 } from "./segment.ts";
+import type { KnownSegment, LogTail, OpenEnd } from "./segment-runs.ts";
 import { snapshotName, type SnapshotHead } from "./snapshot-file.ts";
 import { openSnapshot, type SnapshotReader } from "./snapshot-reader.ts";
 import { SnapshotWriter } from "./snapshot-writer.ts";
+import { removeUnused, setAsideUnused, writeDamageNote } from "./unused-files.ts";
 
 export interface WalOptions extends RecoverOptions {
   readonly disk: Disk;
@@ -35,13 +29,15 @@ export interface WalOptions extends RecoverOptions {
   /** Size of a segment, filled with zeros in advance, because each sync of a growing file costs more. Default 4 MiB. */
   readonly segmentBytes?: number;
   /** Checks the recovered state before anything is written. Throws if nothing may be written. */
-  readonly check?: (recovered: RecoveredState, report: RecoveryReport) => void;
+  readonly check?: (recovery: Recovery) => void;
 }
 
 /** The durable state of one replica. */
 export interface Wal {
   readonly recovered: RecoveredState;
   readonly report: RecoveryReport;
+  /** Returns the damage of the report until the vote is durable again; then undefined. */
+  readonly damage: () => string | undefined;
   /** Returns the end of the bytes that are synced. */
   readonly durableEnd: () => DurableEnd;
   /**
@@ -84,12 +80,13 @@ const spareName = "spare.tmp";
 export async function openWal(options: WalOptions): Promise<Wal> {
   const blank: Epochs = { accepted: 0, current: 0, voting: options.bootstrap ?? false };
   const recovery = await recover(options.disk, options.node, blank, options);
-  options.check?.(recovery.state, recovery.report);
-  const writer = new WalWriter(options, recovery.state, recovery.segments, recovery.nextNumber, recovery.snapshots);
-  await writer.begin(recovery.tail, recovery.openEnd);
+  options.check?.(recovery);
+  const writer = new WalWriter(options, recovery);
+  await writer.begin(recovery);
   return {
     recovered: recovery.state,
     report: recovery.report,
+    damage: () => writer.damage,
     durableEnd: () => writer.durableEnd,
     persist: (writes) => writer.persist(writes),
     stageSnapshot: (position) => writer.stageSnapshot(position),
@@ -103,6 +100,7 @@ export async function openWal(options: WalOptions): Promise<Wal> {
 
 class WalWriter {
   durableEnd: DurableEnd = { number: 0, endBytes: 0 };
+  damage: string | undefined;
   readonly #disk: Disk;
   readonly #node: number;
   readonly #segmentBytes: number;
@@ -132,11 +130,9 @@ class WalWriter {
 
   constructor(
     { disk, node, segmentBytes, isStreamed = false }: WalOptions,
-    { log, epochs }: RecoveredState,
-    segments: readonly KnownSegment[],
-    nextNumber: number,
-    snapshots: readonly Zxid[],
+    { state: { log, epochs }, report, segments, nextNumber, snapshots }: Recovery,
   ) {
+    this.damage = report.damage;
     this.#disk = disk;
     this.#node = node;
     this.#isStreamed = isStreamed;
@@ -159,18 +155,25 @@ class WalWriter {
    * Continues the last segment if it ends cleanly. Otherwise starts a new one, so that this run does not mistake bytes of the
    * last run for its own.
    */
-  async begin(tail: LogTail | undefined, openEnd: OpenEnd | undefined): Promise<void> {
+  async begin({ state, tail, openEnd, isDamageNew }: Recovery): Promise<void> {
     // Incomplete files of the last run may have filled the disk.
     for (const name of await this.#disk.list()) if (name.endsWith(".tmp")) await this.#disk.remove(name);
     // Sync the directory first. The name of the last segment may not be durable if its process was killed, and the next
     // segment refers to it. After a power failure the new segment could exist without the old one.
     await this.#disk.syncDirectory();
     if (tail !== undefined) await this.#rewriteTail(tail);
-    // The loss of an only segment would look like an emptied directory, so that one gets a successor.
-    if (openEnd !== undefined && this.#restartAt === undefined && this.#segments.length > 1)
+    if (isDamageNew && this.damage !== undefined) await writeDamageNote(this.#disk, this.damage);
+    const { snapshot, slots } = state.log;
+    if (slots !== undefined && slots.chosen < snapshot.position) {
+      // A crash may have interrupted an install. The slots before its snapshot would then have gaps or stale values, so the
+      // log must never connect to an older snapshot.
+      const records = this.#recordsOf({ kind: "install", snapshot, accepted: slots.accepted, epochs: this.#epochs });
+      await this.#roll(records, true, snapshot.position);
+      await this.seal();
+    } else if (openEnd !== undefined && this.#restartAt === undefined && this.#segments.length > 1) {
+      // An only segment gets a successor instead, because without the identity its loss would look like an emptied directory.
       await this.#resume(openEnd);
-    else await this.#roll([], this.#restartAt !== undefined);
-    if (this.#restartAt !== undefined) this.#segments = this.#segments.slice(-1);
+    } else await this.#roll([], this.#restartAt !== undefined);
     await this.#clean();
   }
 
@@ -198,14 +201,12 @@ class WalWriter {
     await file.close();
   }
 
-  /** Removes the files of a replaced history that a crash left. */
+  /** Removes the files that the log does not use, or sets them aside while it is damaged. */
   async #clean(): Promise<void> {
-    const kept = new Set(this.#segments.map((segment) => segmentName(segment.number)));
-    for (const position of this.#snapshots) kept.add(snapshotName(position));
-    for (const name of await this.#disk.list()) {
-      if (/^(log|snapshot)-/.test(name) && !kept.has(name)) await this.#disk.remove(name);
-    }
-    await this.#disk.syncDirectory();
+    const used = new Set(this.#segments.map((segment) => segmentName(segment.number)));
+    for (const position of this.#snapshots) used.add(snapshotName(position));
+    if (this.damage === undefined) await removeUnused(this.#disk, used, this.#epochs.voting);
+    else await setAsideUnused(this.#disk, used);
   }
 
   async persist(writes: readonly Write[]): Promise<void> {
@@ -231,7 +232,7 @@ class WalWriter {
             if (accepted.entry.zxid > this.#end) this.#end = accepted.entry.zxid;
           }
           if (write.chosen > this.#chosen) records.push({ kind: "chosen", last: write.chosen });
-          this.#chosen = write.chosen;
+          this.#chosen = laterOf(this.#chosen, write.chosen);
           break;
         case "snapshot":
         case "replace":
@@ -243,6 +244,9 @@ class WalWriter {
       }
     }
     await this.#append(records);
+    if (this.damage === undefined || !this.#epochs.voting) return;
+    this.damage = undefined;
+    await this.#clean();
   }
 
   async #append(records: readonly LogRecord[]): Promise<void> {
@@ -284,7 +288,8 @@ class WalWriter {
   async #roll(records: readonly LogRecord[], fresh: boolean, base: Zxid = this.#flushedEnd): Promise<void> {
     const number = this.#nextNumber;
     this.#nextNumber += 1;
-    const previous = fresh ? undefined : this.#segments.at(-1);
+    if (fresh) this.#segments = [];
+    const previous = this.#segments.at(-1);
     const header = encodeSegmentHeader({
       node: this.#node,
       number,
@@ -406,7 +411,9 @@ class WalWriter {
     else await staged.publish();
     this.#staged.delete(snapshot.position);
     this.#snapshots.push(snapshot.position);
-    await this.#roll([], false);
+    // In a log of slots, this record distinguishes an own snapshot from one of an interrupted install.
+    if (this.#chosen > 0n && this.#chosen < snapshot.position) this.#chosen = snapshot.position;
+    await this.#roll(this.#chosen > 0n ? [{ kind: "chosen", last: this.#chosen }] : [], false);
     await this.#prune();
   }
 
@@ -426,7 +433,6 @@ class WalWriter {
     const stale = this.#segments;
     const staleSnapshots = this.#snapshots.filter((position) => position !== snapshot.position);
     await this.#writeSnapshot(snapshot);
-    this.#segments = [];
     const records = this.#recordsOf(write);
     await this.#roll(records, true, snapshot.position);
     this.#snapshots = [snapshot.position];

@@ -31,7 +31,12 @@ export interface EnsembleProgram {
 export interface CommandContext {
   readonly program: EnsembleProgram;
   readonly argument: string | undefined;
-  readonly flags: { readonly json: boolean; readonly confirm: boolean; readonly observer: boolean };
+  readonly flags: {
+    readonly json: boolean;
+    readonly confirm: boolean;
+    readonly observer: boolean;
+    readonly acceptsDamage: boolean;
+  };
   readonly connect: () => Promise<EnsembleClient>;
   readonly print: (line: string) => void;
 }

@@ -6,9 +6,9 @@ import { syncDirectory } from "@tutti/stdx/files";
 import { formatMembers } from "../core/configuration.ts";
 import { majority } from "../core/quorum.ts";
 import { formatZxid } from "../core/zxid.ts";
-import { zab } from "../driver/protocol.ts";
+import { paxos, zab } from "../driver/protocol.ts";
 import { recoverQuorum } from "../driver/recover-quorum.ts";
-import { parseSegmentName } from "../log/recover.ts";
+import { parseSegmentName } from "../log/segment.ts";
 import { createFileDisk } from "../node/file-disk.ts";
 import { type CommandContext, isConfirmed } from "./command-context.ts";
 import { findOtherOwner } from "./directory-owner.ts";
@@ -16,9 +16,10 @@ import { type Contact, type EnsembleClient, hasReport } from "./ensemble-client.
 import { inspectStorage, type StorageFacts } from "./inspect-storage.ts";
 
 function describe(facts: StorageFacts): Readonly<Record<string, string | number>> {
-  const { id, history, members, epochs, snapshot, logged, damage } = facts;
+  const { id, history, members, epochs, snapshot, logged, damage, harmlessDamage, protocol } = facts;
   return {
     server: id,
+    ...(protocol !== "zab" && { protocol }),
     history: history?.id ?? "none yet",
     members: members === undefined ? "not stored yet" : formatMembers(members),
     ...Object.fromEntries(Object.entries(history?.addresses ?? {}).map(([member, text]) => [`server.${member}`, text])),
@@ -27,7 +28,8 @@ function describe(facts: StorageFacts): Readonly<Record<string, string | number>
     epoch: epochs.current,
     snapshot: formatZxid(snapshot),
     logged: formatZxid(logged),
-    damage: damage ?? "none",
+    damage:
+      damage ?? (harmlessDamage === undefined ? "none" : `${harmlessDamage}; the other files have the whole state`),
   };
 }
 
@@ -49,7 +51,7 @@ export async function inspectDirectory({ program, argument, flags, connect, prin
     facts === undefined ? await program.inspectOther(directory) : { ...describe({ ...facts, damage }), ...notes };
   if (flags.json) print(JSON.stringify(fields));
   else for (const [name, value] of Object.entries(fields)) print(`${name.padEnd(14)}${value}`);
-  return damage === undefined;
+  return damage === undefined && facts?.harmlessDamage === undefined;
 }
 
 /** Returns why a recovery would be wrong, given the other servers; undefined if it may run. */
@@ -117,8 +119,7 @@ async function planRecovery(
   const { id, damage, logged, members, history, epochs } = facts;
   const { servers, id: named = id } = client.target;
   if (named !== id) throw new Error(`the directory belongs to server ${id}, not to server ${named}`);
-  if (damage !== undefined)
-    throw new Error(`the directory is damaged: ${damage}; recover another server, or restore a backup`);
+  if (damage !== undefined) print(`The directory is damaged: ${damage}. Only its readable part is recovered.`);
   if (members !== undefined && ![...members.voters, ...members.observers].includes(id))
     print(`Server ${id} was removed from the ensemble, or never added. It lacks later writes, so prefer a member.`);
   const voters = members?.voters ?? [...new Set([id, ...servers.keys()])];
@@ -161,8 +162,15 @@ async function recoverSurvivor(context: CommandContext, client: EnsembleClient, 
   try {
     const facts = await inspectStorage(disk);
     if (facts === undefined || facts.logged === 0n) throw empty;
-    const damage = facts.damage ?? (await program.findDamage?.(directory));
-    await planRecovery(client, { ...facts, damage }, print);
+    const remedy = "recover another server, or restore a backup";
+    const { acceptsDamage } = context.flags;
+    if (facts.isDamageNew && !acceptsDamage)
+      throw new Error(
+        `the directory is damaged: ${facts.damage}; ${remedy}, or keep only its readable part with --accept-damage`,
+      );
+    const otherDamage = await program.findDamage?.(directory);
+    if (otherDamage !== undefined) throw new Error(`the directory is damaged: ${otherDamage}; ${remedy}`);
+    await planRecovery(client, facts, print);
     if (!isConfirmed(context)) return false;
     const copy = join(folder, `before-recovery-${new Date().toISOString().replaceAll(/[-:.]/g, "")}`);
     print(`keeping the present log and snapshots in ${copy}`);
@@ -173,7 +181,7 @@ async function recoverSurvivor(context: CommandContext, client: EnsembleClient, 
     });
     // This command holds the lock already.
     const storage = { ...disk, lock: async () => ({ release: async () => undefined }) };
-    await recoverQuorum({ id: facts.id, storage, protocol: zab() });
+    await recoverQuorum({ id: facts.id, storage, acceptsDamage, protocol: { zab, paxos }[facts.protocol]() });
     print(`Recovered. Start server ${facts.id}, and then the others with empty directories. They join by themselves.`);
     return true;
   } finally {

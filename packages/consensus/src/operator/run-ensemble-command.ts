@@ -14,6 +14,7 @@ interface Command {
 const ownFlags = {
   json: { type: "boolean" },
   confirm: { type: "boolean" },
+  "accept-damage": { type: "boolean" },
   observer: { type: "boolean" },
   "timeout-ms": { type: "string" },
 } as const;
@@ -26,7 +27,7 @@ const commands: ReadonlyMap<string, Command> = new Map<string, Command>([
   ["move-leader", { run: moveLeader, flags: [], hasArgument: true }],
   ["compare", { run: compareReplicas, flags: ["json", "timeout-ms"] }],
   ["inspect", { run: inspectDirectory, flags: ["json"], hasArgument: true }],
-  ["recover", { run: recoverDirectory, flags: ["confirm"] }],
+  ["recover", { run: recoverDirectory, flags: ["confirm", "accept-damage"] }],
 ]);
 
 function helpOf({ name, serverSyntax, flagsHelp }: EnsembleProgram): string {
@@ -40,6 +41,7 @@ function helpOf({ name, serverSyntax, flagsHelp }: EnsembleProgram): string {
   compare [--json]                 compares the data of all servers at one position of the log
   inspect [DIRECTORY] [--json]     verifies and describes the log of a stopped server
   recover [--confirm]              makes this stopped server the only member, after a quorum is lost for good
+          [--accept-damage]        continues with the readable part of a damaged log
 
 Without --confirm, remove and recover only say what would be lost. --timeout-ms MS limits each wait of add, remove and
 compare, default 60000. The commands use the servers' ports for links, with their secret and certificates:
@@ -83,5 +85,6 @@ export async function runEnsembleCommand(
       throw new TypeError(`${name} requires the servers of an ensemble:\n${program.flagsHelp}`);
     return new EnsembleClient(target, program.form, Number(timeout));
   };
-  return command.run({ program, argument, flags: { json, confirm, observer }, connect, print });
+  const acceptsDamage = values["accept-damage"] === true;
+  return command.run({ program, argument, flags: { json, confirm, observer, acceptsDamage }, connect, print });
 }

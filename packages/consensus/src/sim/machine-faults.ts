@@ -1,5 +1,6 @@
 import type { Prng } from "@tutti/stdx";
 import type { NodeId } from "../core/entry.ts";
+import { segmentHeaderBytes } from "../log/segment.ts";
 import type { FurtherFault, Victim } from "./nemesis.ts";
 import type { SimDisk } from "./sim-disk.ts";
 import type { SimVictim } from "./sim-victim.ts";
@@ -95,6 +96,14 @@ export function machineFaults({ world, nodes, mayDamage }: FaultScene): readonly
         );
       }),
     ),
+    fault("lostFiles", (node, chance) => {
+      if (!node.isUp || !mayDamage(node.id)) return false;
+      node.end("power");
+      loseFiles(node.host.disk, chance);
+      node.damaged();
+      later(chance.nextUnit() * 200, () => node.start());
+      return true;
+    }),
     fault("clog", (node, chance) => {
       // Delay one direction after the other, and release them in another order, before the links break.
       for (const other of nodes.keys()) {
@@ -112,6 +121,33 @@ export function machineFaults({ world, nodes, mayDamage }: FaultScene): readonly
       return true;
     }),
   ];
+}
+
+/** Deletes, truncates or flips one file, or all files of one kind. */
+function loseFiles(disk: SimDisk, chance: Prng): void {
+  const kind = ["log-", "log-", "snapshot-", "snapshot-", "identity"][chance.nextBelow(5)] as string;
+  const files = disk.durableFiles().filter(({ name }) => name.startsWith(kind) && !name.endsWith(".tmp"));
+  const newest =
+    kind === "log-"
+      ? files
+          .map(({ name }) => name)
+          .toSorted()
+          .at(-1)
+      : undefined;
+  // The stored durable end lags, so the loss of only the newest batches can look like a torn write.
+  const single =
+    chance.nextUnit() < 0.6
+      ? pick(
+          files.filter(({ name }) => name !== newest),
+          chance,
+        )
+      : undefined;
+  const action = (["delete", "truncate", "flip"] as const)[chance.nextBelow(3)];
+  for (const { name, bytes } of single === undefined ? files : [single]) {
+    const offset = chance.nextBelow(Math.max(1, name === newest ? segmentHeaderBytes : bytes));
+    if (action === "flip") disk.flipBit(name, offset * 8);
+    else disk.cutFile?.(name, action === "truncate" ? offset : undefined);
+  }
 }
 
 function pick(places: readonly Place[], chance: Prng): Place | undefined {

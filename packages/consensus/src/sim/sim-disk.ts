@@ -21,6 +21,11 @@ export interface SimDisk extends Disk {
   flipBit(name: string, bitIndex: number): void;
   /** Writes bytes directly into the durable content of a file, like a misdirected or lost write. */
   misplace(name: string, offset: number, bytes: Uint8Array): void;
+  /**
+   * Cuts a file to a length, as another program would. undefined deletes it.
+   * @internal
+   */
+  readonly cutFile?: (name: string, bytes: number | undefined) => void;
   /** Replaces the disk by an empty one. */
   wipe(): void;
   /** Returns a read-only view of the synced content only. */
@@ -195,6 +200,14 @@ class Content {
     return cut;
   }
 
+  /** Call it only after `settle`. */
+  truncate(bytes: number): void {
+    this.durable = this.durable.slice(0, bytes);
+    this.current = this.durable.slice();
+    this.length = this.durableLength = this.durable.length;
+    this.settledBytes = Math.min(this.settledBytes, bytes);
+  }
+
   #unsettled(): readonly number[] {
     const sectors = new Set([...this.#dirty, ...this.#writing, ...this.#syncing, ...this.#dropped]);
     return [...sectors].toSorted((left, right) => left - right);
@@ -305,6 +318,11 @@ export function createSimDisk(options: SimDiskOptions = {}): SimDisk {
       });
     },
     misplace: (name, offset, bytes) => damaged(name, (content) => content.overwrite(offset, bytes)),
+    cutFile: (name, bytes) => {
+      if (bytes !== undefined) return damaged(name, (content) => content.truncate(bytes));
+      names.delete(name);
+      durableNames.delete(name);
+    },
     wipe: () => {
       life += 1;
       names = new Map();

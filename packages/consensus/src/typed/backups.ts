@@ -1,4 +1,4 @@
-import { checkOptions, messageOf, type OptionNames, showValue } from "@tutti/stdx";
+import { checkNumber, checkOptions, kinds, messageOf, type OptionNames, showValue } from "@tutti/stdx";
 import { ConsensusError, invalidOptions } from "../consensus-error.ts";
 import { checkCallOptions } from "../driver/call-options.ts";
 import type { CallOptions } from "../driver/replica.ts";
@@ -70,6 +70,11 @@ export interface TypedSeedOptions<State extends object, Own extends Commands<Sta
   readonly backup?: Uint8Array;
   /** A state of the machine's version. */
   readonly state?: NoInfer<State>;
+  /**
+   * The present time, in milliseconds since 1970, to undo a clock that was ahead. Later times of the backup, those of
+   * `commandTimeMs` and of the idempotency keys, are set back to it. Use the same number for all members. Default: they stay.
+   */
+  readonly restartTimeMs?: number;
 }
 
 const optionNames: OptionNames<TypedSeedOptions<object, Commands<object>>> = {
@@ -79,6 +84,7 @@ const optionNames: OptionNames<TypedSeedOptions<object, Commands<object>>> = {
   machine: true,
   backup: true,
   state: true,
+  restartTimeMs: true,
 };
 
 /**
@@ -101,7 +107,8 @@ export async function seedTypedStorage<State extends object, Own extends Command
 ): Promise<void> {
   checkOptions("seedTypedStorage", options, optionNames);
   const { commands, codeVersion: version = 1 } = defineMachine(options?.machine);
-  const { id, storage, members, backup, state } = options;
+  const { id, storage, members, backup, state, restartTimeMs } = options;
+  if (restartTimeMs !== undefined) checkNumber("restartTimeMs", restartTimeMs, kinds.count(), invalidOptions);
   if ((backup === undefined) === (state === undefined))
     throw invalidOptions(`seedTypedStorage must get either backup or state, got ${backup ? "both" : "neither"}`);
   const source = backup === undefined ? imageOfState(state, version, Object.keys(commands)) : imageOfBackup(backup);
@@ -111,6 +118,10 @@ export async function seedTypedStorage<State extends object, Own extends Command
     );
   // Positions begin again in the new ensemble.
   const image = { ...source, initialChecksum: null, position: 0n, outcomes: [] };
+  if (restartTimeMs !== undefined && restartTimeMs < image.timeMs) {
+    image.timeMs = restartTimeMs;
+    image.keys = image.keys.cappedAt(restartTimeMs);
+  }
   let chunks: Uint8Array[];
   try {
     chunks = [...encodeImage(image, encodeChunks([null, image.state]))];

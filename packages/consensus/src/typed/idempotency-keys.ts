@@ -68,6 +68,14 @@ export class IdempotencyKeys {
       this.#removeOldest();
   }
 
+  /** Returns a copy in which no key is later than `timeMs`. Keys expire in order, so a later one would hold back all new keys. */
+  cappedAt(timeMs: number): IdempotencyKeys {
+    const copy = new IdempotencyKeys([], this.#limits);
+    for (const record of this.#records.slice(this.#removedCount))
+      copy.#append({ ...record, timeMs: Math.min(record.timeMs, timeMs) });
+    return copy;
+  }
+
   /** Returns the tokens of the keys that exist at the time of this call. */
   tokens(): Iterable<Token> {
     const records = this.#records.slice(this.#removedCount);

@@ -108,7 +108,10 @@ export async function openTypedReplica<State extends object, Own extends Command
       replica.read(() => machine.query(query as (state: object) => Result), limits),
     events: replica.events,
     stopped: replica.stopped,
-    status: () => ({ ...replica.status(), version: machine.facts.version, difference: machine.facts.difference }),
+    status: () => {
+      const version = companion.versionInForce;
+      return { ...replica.status(), ...(version !== undefined && { version }), difference: machine.facts.difference };
+    },
     config: () => replica.config(),
     reconfigure: (members, limits) => replica.reconfigure(members, limits),
     transferLeadership: (to, limits) => replica.transferLeadership(to, limits),

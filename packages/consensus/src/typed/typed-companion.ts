@@ -30,6 +30,8 @@ type AnyCommands = Record<string, (state: never, ...args: unknown[]) => unknown>
 const applyingMsMax = 1000;
 /** The pause after an attempt to switch, because its migration may have failed. */
 const switchPauseTicks = 400;
+/** A logged time that is further ahead of the own clock causes a warning. */
+const aheadMsMax = 5 * 60_000;
 
 /** Connects a typed machine to its replica. The replica gets it both as its `machine` and as its `companion`. */
 export class TypedCompanion implements Machine, Companion {
@@ -55,6 +57,7 @@ export class TypedCompanion implements Machine, Companion {
   #sendingCount = 0;
   #ticksToSwitch = 0;
   #announcedDifference = false;
+  #isTimeReported = false;
   /** The position of the members at the last tick. */
   #membersAt: Zxid | undefined;
 
@@ -89,6 +92,15 @@ export class TypedCompanion implements Machine, Companion {
     if (host === undefined) return new MemberCodes(greeting, [], new Map());
     const codes = new Map(host.greetings() as ReadonlyMap<NodeId, MemberCode>).set(host.status().id, greeting);
     return (this.#codes = new MemberCodes(greeting, [...membersOf(host.config())], codes));
+  }
+
+  /** undefined: the replica has applied no call, and the log may have calls of an earlier version than that of its code. */
+  get versionInForce(): number | undefined {
+    const { initialChecksum, facts } = this.machine;
+    if (initialChecksum === null || facts.version === 1) return facts.version;
+    const { leader, applied, committed } = this.host.status();
+    if (leader === undefined || applied < committed) return undefined;
+    return Math.min(...Array.from(this.codes.codes.values(), (code) => code?.version ?? 1));
   }
 
   get lastSnapshotMs(): number {
@@ -180,6 +192,7 @@ export class TypedCompanion implements Machine, Companion {
     this.exchange.tick(host, this.codes);
     this.#repair?.tick(host, this.codes);
     this.preparer.checksCommands ||= !this.codes.haveSameCommands;
+    this.#checkTime();
     if (differs) return;
     // Waiting as long as the encoding takes keeps a large state from spending most of its time on snapshots.
     if (this.#applyingMs >= Math.max(applyingMsMax, this.#encodingMs)) host.requestSnapshot();
@@ -237,6 +250,19 @@ export class TypedCompanion implements Machine, Companion {
     this.#sendingCount += 1;
     await sendState(this.host, to, request).catch(() => undefined);
     this.#sendingCount -= 1;
+  }
+
+  /** Warns once, and again only after the own clock has reached the logged time. */
+  #checkTime(): void {
+    const aheadMs = this.machine.timeMs - this.host.clock.nowMs();
+    if (aheadMs <= 0) this.#isTimeReported = false;
+    if (aheadMs <= aheadMsMax || this.#isTimeReported) return;
+    this.#isTimeReported = true;
+    const problem = `the logged time is ${Math.round(aheadMs / 60_000)} minutes ahead of this member's clock`;
+    const effect =
+      "if a leader's clock was wrong, idempotency keys may have expired early, and commandTimeMs stands still that long";
+    const remedy = "correct the clocks; then wait, or restore a backup by seedTypedStorage with restartTimeMs";
+    this.host.warn("TUTTI_CLOCK_AHEAD", `${problem}; ${effect}; ${remedy}`);
   }
 
   #checkAgrees(): void {

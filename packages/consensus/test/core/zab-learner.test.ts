@@ -364,6 +364,13 @@ describe("a learner that joins", () => {
     expect(other.status().role).toBe("following");
   });
 
+  test("without a vote, looks for another leader if this one lacks its history", () => {
+    const rig = joining({ entries: [entryAt("1:1")], epochs: { accepted: 1, current: 1 }, voting: false });
+    expect(rig.status().phase).toBe("synchronization");
+    rig.say(3, { kind: "trunc", zxid: zxid("0:7") });
+    expect([rig.fatal, rig.status().role]).toEqual([undefined, "looking"]);
+  });
+
   test("replaces its log with a snapshot and the later entries in one write, and applies them when they are durable", () => {
     const rig = joining({ entries: [entryAt("1:1")], epochs: { accepted: 1, current: 1 } });
     rig.propose("waits");

@@ -123,7 +123,7 @@ test("a member rebuilds a damaged identity file", async () => {
   world.host(1).disk.flipBit("identity", 300);
   await restart(1, [1, 2, 3]);
   expect(replica(1).status()).toMatchObject({ leader: 3, historyId: replica(2).status().historyId });
-  expect(warnings).toEqual([]);
+  expect(warnings).toEqual([expect.stringContaining("1: the file identity is corrupt")]);
 });
 
 test("a leader with a stuck machine warns and hands over, and recovers when the call returns", async () => {
@@ -237,7 +237,11 @@ test.each(["is missing", "ends at byte"])("a member whose newest segment %s elec
   await expect(recoverQuorum({ id: 2, storage: disk, protocol: zab() })).rejects.toThrow(damage);
   await start(2, 3);
   await restart(2, [1, 2, 3]);
-  expect(replica(2).status()).toMatchObject({ voting: false, leader: undefined, recovery: { damage: undefined } });
+  expect(replica(2).status()).toMatchObject({
+    voting: false,
+    leader: undefined,
+    recovery: { damage: expect.stringMatching(/^log-/) as string },
+  });
   await restart(1, [1, 2, 3]);
   expect(replica(2).status()).toMatchObject({ voting: true, leader: 1, rejections: [] });
   expect(replica(2).status().applied).toBeGreaterThan((await written).position);

@@ -260,7 +260,8 @@ test("a streamed snapshot that is damaged is found before the machine gets it", 
   await replica.close();
   const name = (await storage.list()).find((file) => file.startsWith("snapshot-")) ?? "";
   await (await storage.open(name)).write(Uint8Array.of(7), ((await storage.read(name))?.length ?? 0) - 9);
-  await expect(open(machine, { storage })).rejects.toMatchObject({ code: "storage-damaged" });
+  const restarted = await open(machine, { storage });
+  expect(restarted.status()).toMatchObject({ snapshot: 0n, recovery: { harmlessDamage: `${name} is corrupt` } });
 });
 
 test("digests differ if apply is not deterministic", async () => {

@@ -162,7 +162,7 @@ describe("slots in the log", () => {
     }
   });
 
-  test("are all ignored if any record is damaged, and the vote is lost", async () => {
+  test("are kept up to a damaged record, and the vote is lost", async () => {
     const disk = createSimDisk();
     const wal = await open(disk);
     await wal.persist([{ kind: "epochs", epochs: { accepted: 3, current: 0, voting: true } }]);
@@ -176,7 +176,22 @@ describe("slots in the log", () => {
     const { recovered, report } = await open(disk);
     expect(report.damage).toMatch(/is corrupt/);
     expect(recovered.epochs.voting).toBe(false);
-    expect(recovered.log.slots).toBeUndefined();
+    expect(recovered.log.slots?.accepted).toEqual([slot(1, 3)]);
     expect(recovered.log.snapshot.position).toBe(0n);
   });
+});
+
+test("slots from before an interrupted install never stand in for its damaged snapshot", async () => {
+  const disk = createSimDisk();
+  const first = await open(disk);
+  await first.persist([{ kind: "accept", accepted: [slot(1, 3), slot(2, 3)], chosen: 1n }]);
+  const received = await first.receiveSnapshot({ position: 2n });
+  await received.finish();
+  await received.publish();
+  await first.close();
+  const second = await open(disk);
+  await second.persist([{ kind: "accept", accepted: [slot(3, 4)], chosen: 3n }]);
+  await second.close();
+  disk.flipBit("snapshot-0000000000000002", 0);
+  expect((await open(disk)).report.damage).toMatch("no valid snapshot connects");
 });

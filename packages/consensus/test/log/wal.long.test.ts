@@ -5,7 +5,8 @@ import type { Epochs, Write } from "../../src/core/effects.ts";
 import type { Entry, Snapshot } from "../../src/core/entry.ts";
 import { zxidOf } from "../../src/core/zxid.ts";
 import { openWal, type Wal } from "../../src/log/wal.ts";
-import { recover, segmentName } from "../../src/log/recover.ts";
+import { recover } from "../../src/log/recover.ts";
+import { segmentName } from "../../src/log/segment.ts";
 import { createSimDisk, type SimDisk } from "../../src/sim/sim-disk.ts";
 
 const segmentBytes = 4096;

@@ -18,7 +18,7 @@ function help(): string {
   return `usage: tutti-coord COMMAND ...
 
   lock NAME -- COMMAND    runs a command while it holds a lock
-  serve --config FILE     runs a server
+  serve [--config FILE]   runs a server
   import SOURCE           imports the data of Apache ZooKeeper, or a backup
   backup DIRECTORY        writes a backup of a running server
   status                  shows the health of all servers of an ensemble
@@ -45,6 +45,10 @@ async function runServe(given: readonly string[]): Promise<number> {
     args: [...given],
     options: {
       config: { type: "string" },
+      directory: { type: "string" },
+      port: { type: "string" },
+      host: { type: "string" },
+      protocol: { type: "string" },
       "log-level": { type: "string" },
       "log-format": { type: "string" },
       help: { type: "boolean" },
@@ -55,12 +59,12 @@ async function runServe(given: readonly string[]): Promise<number> {
     process.stdout.write(serveHelp);
     return exitCodes.ok;
   }
-  if (positionals.length > 0 || values.config === undefined) {
+  if (positionals.length > 0) {
     print(serveHelp);
     return exitCodes.usage;
   }
   const { "log-level": level, "log-format": format } = values;
-  return serve(values.config, createLineLogger({ level, format, write: print }));
+  return serve(values, createLineLogger({ level, format, write: print }));
 }
 
 /** Standard streams. The first interrupt ends a command cleanly, the second one ends the process. */

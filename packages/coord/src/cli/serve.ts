@@ -3,7 +3,7 @@ import { formatAddress } from "@tutti/stdx";
 import type { AuditEntry } from "../ports/server-event.ts";
 import type { Logger } from "../ports/logger.ts";
 import { hasApacheData } from "../server/import-data.ts";
-import { hasData } from "../server/locate-data.ts";
+import { hasData, locateConfiguredData } from "../server/locate-data.ts";
 import { hexOf } from "../server/server-context.ts";
 import { startMember } from "../server/start-member.ts";
 import type { CoordServer } from "../server/start-node.ts";
@@ -12,11 +12,17 @@ import { boundYoungGeneration, followCertificates, shutdownSignal } from "@tutti
 import { exitCodes } from "./exit-codes.ts";
 import { type Configured, readConfig } from "./read-config.ts";
 
-export const serveHelp = `usage: tutti-coord serve --config zoo.cfg [--log-level LEVEL] [--log-format FORMAT]
+export const serveHelp = `usage: tutti-coord serve [--directory DIR] [--port PORT] [--host ADDRESS] [--protocol NAME]
+       tutti-coord serve --config zoo.cfg
 
-Runs a ZooKeeper server in the foreground until SIGTERM or SIGINT. The data is stored in dataDir.
-If the configuration has server.N lines, the server joins that ensemble. dataDir/myid has its number N.
+Runs a ZooKeeper server in the foreground until SIGTERM or SIGINT.
 
+  --directory DIR      keeps the data in DIR. Default: in memory, until the server ends
+  --port PORT          port for clients, default 2181; 0 takes a free one
+  --host ADDRESS       address to bind, default 127.0.0.1
+  --protocol NAME      zab (default) or paxos
+  --config FILE        a zoo.cfg, in place of the flags above. The data is stored in its dataDir. If it has
+                       server.N lines, the server joins that ensemble, and dataDir/myid has its number N
   --log-level LEVEL    least important messages on standard error: debug, info (default), warn or error
   --log-format FORMAT  text (default) or json, one object per line with time, level and message
 `;
@@ -56,10 +62,43 @@ function auditLine({ sessionId, user, address, operation, path, nodeType, result
   return `${client}\toperation=${operation}\tznode=${path}${type}\tresult=${result}`;
 }
 
+type ServeFlags = Readonly<Partial<Record<"config" | "directory" | "port" | "host" | "protocol", string>>>;
+
+/** Throws a TypeError for a wrong command line. */
+async function configure(flags: ServeFlags): Promise<Configured> {
+  const { config, directory, port = "2181", host = "127.0.0.1", protocol = "zab" } = flags;
+  for (const name of ["directory", "port", "host", "protocol"] as const) {
+    if (flags[name] === "") throw new TypeError(`--${name} must not be empty`);
+    if (flags[name] !== undefined && config !== undefined)
+      throw new TypeError(`--${name} cannot be combined with --config; set it in ${config}`);
+  }
+  if (config !== undefined) return readConfig(config, process.env);
+  if (!/^\d+$/.test(port) || Number(port) > 65_535)
+    throw new TypeError(`--port must be an integer from 0 to 65535, got ${port}`);
+  if (protocol !== "zab" && protocol !== "paxos")
+    throw new TypeError(`--protocol must be zab or paxos, got ${protocol}`);
+  const variables = ["ZK_SYSTEM_PROPERTIES", "ZK_SUPER_DIGEST", "ZK_JAAS_CONFIG"].filter((name) => process.env[name]);
+  return {
+    kind: "alone",
+    options: {
+      host,
+      protocol,
+      port: Number(port),
+      ...(directory !== undefined && { dataDir: await locateConfiguredData(directory, undefined) }),
+    },
+    ignored: [],
+    unused: variables.map((name) => `${name} (it needs --config)`),
+    zooDataDir: directory ?? "",
+    dataLogDir: undefined,
+    certificates: { clients: undefined, admin: undefined, links: undefined },
+  };
+}
+
 /** Runs a server until it gets a signal or fails. Returns the exit code. */
-export async function serve(config: string, logger: Logger): Promise<number> {
+export async function serve(flags: ServeFlags, logger: Logger): Promise<number> {
   boundYoungGeneration(32 * 1024 * 1024);
-  const configured = await readConfig(config, process.env);
+  const configured = await configure(flags);
+  if (configured.options.dataDir === undefined) logger.warn("the data is in memory only; --directory DIR keeps it");
   await warnAboutApacheData(configured, logger);
   const server = await start(configured, logger, shutdownSignal());
   if (server === undefined) return exitCodes.ok;

@@ -62,7 +62,7 @@ export interface ImportOptions {
   /**
    * Number to add to the epoch of the last zxid, so that new zxids and fencing tokens exceed those that were issued after
    * the backup. It must exceed the number of elections since then, and be the same for all servers. A recovery of the
-   * quorum counts as 65 536 elections. Default 0. etcd: `--bump-revision`.
+   * quorum counts as 65 536 elections, and an election of Paxos as 256. Default 0. etcd: `--bump-revision`.
    */
   readonly raiseEpoch?: number;
 }

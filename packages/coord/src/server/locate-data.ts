@@ -9,18 +9,21 @@ const folder = "tutti";
 const dataFile = /^(log-\d{10}|snapshot-[\da-f]{16})$/;
 
 /** True if a replica has stored something in the directory. */
-export async function hasData(directory: string): Promise<boolean> {
+export async function hasData(directory: string, pattern: RegExp = dataFile): Promise<boolean> {
   const names = await readdir(directory).catch((thrown: NodeJS.ErrnoException): string[] => {
     if (thrown.code === "ENOENT" || thrown.code === "ENOTDIR") return [];
     throw CoordError.from(thrown, "storage-failed");
   });
-  return names.some((name) => dataFile.test(name));
+  return names.some((name) => pattern.test(name));
 }
 
 async function withData(places: readonly string[]): Promise<readonly string[]> {
   const found: string[] = [];
   for (const place of places) if (await hasData(place)) found.push(place);
-  return found;
+  if (found.length > 0) return found;
+  // A directory that has lost its log is damaged. A start in another place would hide that.
+  for (const place of places) if (await hasData(place, /^identity$/)) return [place];
+  return [];
 }
 
 /**

@@ -3,6 +3,7 @@ import {
   ConsensusError,
   majority,
   openReplica,
+  paxos,
   ticksOf,
   zab,
   type Disk,
@@ -42,6 +43,7 @@ export interface Membership {
   readonly reloadLinkTls?: (tls: Partial<TransportTls>) => void;
   /** Set for a standalone server. */
   readonly owners?: SessionOwners;
+  readonly onReplica?: (replica: Replica) => void;
   /** Says for whom this server waits while it has no leader. */
   readonly waitsFor?: (replica: Replica) => string;
 }
@@ -138,7 +140,8 @@ export function createReplicatedParts(
   const replicaOptions: ReplicaOptions<AsyncMachine> = {
     ...context,
     machine: replication,
-    protocol: zab({
+    protocolMark: options.protocol,
+    protocol: { zab, paxos }[options.protocol]({
       ...ticksOf({
         silenceMs: options.silenceMs,
         joinTimeoutMs: options.joinTimeoutMs,
@@ -177,6 +180,7 @@ export async function openReplicatedPipeline(
     const { roster, waitsFor } = membership;
     if (roster === undefined) await checkReachable(replica, membership);
     replication.connect(pipeline, replica);
+    membership.onReplica?.(replica);
     if (roster === undefined) return { pipeline, replica };
     roster.attach(replica, {
       problem: () => healthProblemOf({ pipeline, replica, waitsFor: waitsFor && (() => waitsFor(replica)) }),

@@ -29,7 +29,9 @@ export interface ServerCounts {
 /** Returns why the server cannot serve writes; undefined if it is healthy. */
 export function healthProblemOf(context: Pick<ServerContext, "pipeline" | "replica" | "waitsFor">): string | undefined {
   const { pipeline, replica, waitsFor } = context;
-  return replica?.status().stall ?? (pipeline.leader === "none" ? (waitsFor?.() ?? "no leader") : undefined);
+  const { stall, damagedMembers } = replica?.status() ?? {};
+  if (stall !== undefined || pipeline.leader !== "none") return stall;
+  return waitsFor?.() ?? (damagedMembers === undefined ? "no leader" : `no leader: ${damagedMembers}`);
 }
 
 export function hexOf(id: bigint): string {

@@ -147,6 +147,11 @@ export interface ServerOptions extends EnsembleTiming {
    * `dataDir`.
    */
   readonly dataDir?: string;
+  /**
+   * The consensus protocol, default `zab`. `paxos` also finds a leader if only some links between the servers fail. Clients see no
+   * difference. All servers must use the same one, and a data directory is bound to it. In a `zoo.cfg`: `tutti.protocol`.
+   */
+  readonly protocol?: "zab" | "paxos";
   /** Aborts the start, or closes the running server. */
   readonly signal?: AbortSignal;
 }
@@ -219,6 +224,8 @@ const numberKinds = {
 
 function problemsOf(options: ResolvedOptions): readonly string[] {
   const problems = [...problemsOfNumbers(options, numberKinds)];
+  if (!["zab", "paxos"].includes(options.protocol))
+    problems.push(`protocol must be "zab" or "paxos", got ${showValue(options.protocol)}`);
   if (options.sessionTimeoutMsMin > options.sessionTimeoutMsMax) {
     problems.push(
       `sessionTimeoutMsMin must be at most sessionTimeoutMsMax (${options.sessionTimeoutMsMax}), got ${showValue(options.sessionTimeoutMsMin)}`,
@@ -301,6 +308,7 @@ export function resolveServerOptions(options: ServerOptions): ResolvedOptions {
     tls: options.tls,
     saslUsers: new Map(Object.entries(options.saslUsers ?? {})),
     dataDir: options.dataDir,
+    protocol: options.protocol ?? "zab",
     outstandingMax: options.outstandingMax ?? 1000,
     outstandingBytesMax: options.outstandingBytesMax ?? 16 * 1024 * 1024,
     snapshotTxns: options.snapshotTxns ?? 100_000,

@@ -1,4 +1,12 @@
-import { createFileDisk, createMemoryDisk, createMemoryNetwork, type Disk, type Members } from "@tutti/consensus";
+import {
+  createFileDisk,
+  createMemoryDisk,
+  createMemoryNetwork,
+  type Disk,
+  majority,
+  type Members,
+  type Replica,
+} from "@tutti/consensus";
 import { join } from "node:path";
 import { checkNumber, kinds } from "@tutti/stdx";
 import { CoordError, invalidOptions } from "../coord-error.ts";
@@ -79,7 +87,11 @@ export async function startEnsemble(options: EnsembleOptions = {}): Promise<Ense
   const onAbort = (): void => void close();
   signal?.addEventListener("abort", onAbort, { once: true });
   try {
-    await Promise.all(servers.map((server) => server.restart()));
+    const starts = servers.map((server) => server.restart());
+    // If one start fails, `close` must find the other servers.
+    await Promise.allSettled(starts);
+    await Promise.all(starts);
+    checkDamage(servers.flatMap(({ replica }) => replica ?? []));
     for (const server of servers) await server.server?.serving;
     if (signal?.aborted === true) throw new CoordError("aborted", "the signal was aborted", { cause: signal.reason });
   } catch (thrown) {
@@ -92,6 +104,17 @@ export async function startEnsemble(options: EnsembleOptions = {}): Promise<Ense
     close,
     [Symbol.asyncDispose]: close,
   };
+}
+
+/** Throws if damage has left no quorum. All servers are in this process, so they would wait forever. */
+function checkDamage(replicas: readonly Replica[]): void {
+  const all = replicas.map((replica) => ({ ...replica.status(), voters: replica.config().voters }));
+  const damaged = all.filter(({ recovery }) => recovery.damage !== undefined);
+  const withVote = new Set(all.filter(({ voting }) => voting).map(({ id }) => id));
+  if (damaged.length === 0 || all.some(({ voters }) => majority(voters).isQuorum(withVote))) return;
+  const problems = damaged.map(({ id, recovery }) => `server ${id}: ${recovery.damage}`).join("; ");
+  const remedy = "restore a backup, or see tutti-coord recover --help; to start empty on purpose, remove dataDir";
+  throw new CoordError("storage-damaged", `too many servers are damaged to elect a leader: ${problems}; ${remedy}`);
 }
 
 interface EmbeddedServerParts {
@@ -107,6 +130,7 @@ class EmbeddedServer implements EnsembleServer {
   readonly #parts: EmbeddedServerParts;
   #port = 0;
   #server: CoordServer | undefined;
+  #replica: Replica | undefined;
   connectString = "";
 
   constructor(parts: EmbeddedServerParts) {
@@ -118,11 +142,16 @@ class EmbeddedServer implements EnsembleServer {
     return this.#server;
   }
 
+  get replica(): Replica | undefined {
+    return this.#replica;
+  }
+
   async restart(): Promise<void> {
     if (this.#server !== undefined) return;
     const { options, ...membership } = this.#parts;
     const resolved = resolveServerOptions({ ...options, port: this.#port });
-    const server = await startDurableNode(resolved, (start) => start({ ...membership, bootstrap: false }));
+    const onReplica = (replica: Replica): void => void (this.#replica = replica);
+    const server = await startDurableNode(resolved, (start) => start({ ...membership, onReplica, bootstrap: false }));
     this.#server = server;
     this.#port = server.address.port;
     this.connectString = server.connectString;
@@ -131,6 +160,7 @@ class EmbeddedServer implements EnsembleServer {
   async stop(): Promise<void> {
     const server = this.#server;
     this.#server = undefined;
+    this.#replica = undefined;
     await server?.close();
   }
 }

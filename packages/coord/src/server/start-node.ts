@@ -207,7 +207,10 @@ function createServer({ context, ports, events, logger, stop, membership }: Serv
       const password = membership?.owners?.passwordFor(client);
       return createEmbeddedChannel(pipeline, { isOpen: () => closing === undefined, password });
     },
-    explainWait: () => (closing === undefined && pipeline.leader === "none" ? waitsFor?.() : undefined),
+    explainWait: () =>
+      closing === undefined && pipeline.leader === "none"
+        ? (waitsFor?.() ?? replica?.status().damagedMembers)
+        : undefined,
     readMetrics: () => prometheusText(context()),
     checkHealth() {
       const problem = closing === undefined ? healthProblemOf(context()) : "the server has stopped";

@@ -1,4 +1,4 @@
-import { createFileDisk, createMemoryNetwork } from "@tutti/consensus";
+import { createFileDisk, createMemoryDisk, createMemoryNetwork, type Disk } from "@tutti/consensus";
 import { CoordError } from "../coord-error.ts";
 import { locateData } from "./locate-data.ts";
 import type { Membership } from "./open-pipeline.ts";
@@ -35,11 +35,15 @@ export async function startCheckedServer(options: ServerOptions): Promise<CoordS
   if (signal?.aborted === true) {
     throw new CoordError("aborted", "the signal was aborted before the start", { cause: signal.reason });
   }
-  if (dataDir === undefined) return serveAlone(await startNode(resolved, undefined), signal);
+  if (dataDir === undefined) {
+    // A server in memory needs no log, unless it is to run Paxos.
+    const membership = resolved.protocol === "paxos" ? standaloneMembership(createMemoryDisk()) : undefined;
+    return serveAlone(await startNode(resolved, membership), signal);
+  }
   const directory = await locateData(dataDir);
   const owners = new SessionOwners(directory);
   const server = await startDurableNode({ ...resolved, dataDir: directory }, (start) =>
-    start({ ...standaloneMembership(directory), owners }),
+    start({ ...standaloneMembership(createFileDisk(directory)), owners }),
   ).catch(async (thrown: unknown) => {
     await owners.close();
     throw thrown;
@@ -55,12 +59,12 @@ async function serveAlone(server: CoordServer, signal: AbortSignal | undefined):
   return server;
 }
 
-/** Describes an ensemble of one, so that the log is durable. */
-function standaloneMembership(dataDir: string): Membership {
+/** Describes an ensemble of one. */
+function standaloneMembership(storage: Disk): Membership {
   return {
     id: standaloneServerId,
     members: { voters: [standaloneServerId], observers: [] },
-    storage: createFileDisk(dataDir),
+    storage,
     transport: createMemoryNetwork().transport,
     bootstrap: true,
   };

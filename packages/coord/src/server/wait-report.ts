@@ -22,7 +22,17 @@ export class WaitReport {
 
   /** Says for whom the server waits and why, in one line. */
   explain(replica: Replica): string {
-    const { id: ownId, role, isRemoved, acceptedEpoch, voting, logged, durable, rejections } = replica.status();
+    const {
+      id: ownId,
+      role,
+      isRemoved,
+      acceptedEpoch,
+      voting,
+      logged,
+      durable,
+      rejections,
+      damagedMembers,
+    } = replica.status();
     if (isRemoved)
       return `no leader: this server was removed from the ensemble; stop it, or ${this.#roster.isReconfigured() ? 'run "members add"' : "restart it and list it again"}`;
     if (role === "leading") return "no leader: this server is elected, and waits for a quorum to catch up";
@@ -37,6 +47,7 @@ export class WaitReport {
       const absent = `server ${id}${place} is not connected (${this.#problems.get(id) ?? "no response yet"})`;
       return rejections.find((rejection) => rejection.id === id)?.reason ?? absent;
     });
+    if (damagedMembers !== undefined) parts.push(damagedMembers);
     let hint = acceptedEpoch === 0 && !voting ? newHint : recoverHint;
     if (durable < logged) hint = ". This server waits for its disk";
     else if (rejections.length > 0) hint = "";

@@ -51,6 +51,8 @@ const fulfilled =
 function unsupported(key: string, value: string): string | undefined {
   const isOn = value.toLowerCase() === "true";
   if (key.startsWith("group.") || key.startsWith("weight.")) return `${key}: hierarchical quorums are not supported`;
+  if (key === "tutti.protocol" && value !== "zab" && value !== "paxos")
+    return `${key} must be zab or paxos, got ${value}`;
   if (key === "forceSync" && value.toLowerCase() === "no") return "forceSync=no: writes are always synced to disk";
   if (key === "quorum.auth.enableSasl" && isOn) return "quorum.auth.enableSasl: use tutti.secretFile between servers";
   if (/^ssl\.(quorum\.)?(keyStore|trustStore)\.type$/i.test(key) && value.toUpperCase() !== "PEM") {
@@ -99,6 +101,7 @@ const settings: ReadonlyMap<string, Setting> = new Map<string, Setting>([
   ["maxCnxns", number("connectionsMax")],
   ["fsync.warningthresholdms", number("slowDiskMs")],
   ["tutti.diskStallMs", number("diskStallMs")],
+  ["tutti.protocol", (value, options) => (options["protocol"] = value)],
   ["audit.enable", flag("audit")],
   ["4lw.commands.whitelist", words],
   ["snapCount", number("snapshotTxns")],

@@ -1,5 +1,5 @@
 // Runs the tests of kazoo, Python's ZooKeeper client, on three servers of Tutti. The tests start and stop the servers.
-// `npm run test:interop -- kazoo [--sample]`; other arguments go to pytest, such as `-k lock`. kazoo comes from PyPI, unless
+// `npm run test:interop -- kazoo [--sample] [--paxos]`; other arguments go to pytest, such as `-k lock`. kazoo comes from PyPI, unless
 // KAZOO_PYTHON names a Python that has it.
 import { execFileSync, spawnSync } from "node:child_process";
 import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -33,7 +33,7 @@ function testsOf(python: string): string {
  * Creates a program in place of java. kazoo starts servers with a Java command line that ends with the path of a
  * zoo.cfg.
  */
-function shim(): string {
+function shim(protocol: string): string {
   const main = path.join(root, "packages/coord/src/cli/main.ts");
   return `#!/bin/sh
 ZK_SYSTEM_PROPERTIES= cfg=
@@ -46,7 +46,7 @@ for a do
 " ;; esac
   cfg=$a
 done
-export ZK_SYSTEM_PROPERTIES
+export ZK_SYSTEM_PROPERTIES="\${ZK_SYSTEM_PROPERTIES}zookeeper.tutti.protocol=${protocol}"
 exec "${process.execPath}" --conditions=@tutti/source "${main}" serve --config "$cfg"
 `;
 }
@@ -73,7 +73,7 @@ const directory = mkdtempSync(path.join(tmpdir(), "tutti-kazoo-"));
 const tally = createTally();
 try {
   const java = path.join(directory, "java");
-  writeFileSync(java, shim());
+  writeFileSync(java, shim(flags.includes("--paxos") ? "paxos" : "zab"));
   chmodSync(java, 0o755);
   const env = {
     ...process.env,
@@ -84,7 +84,13 @@ try {
   };
   const results = path.join(directory, "results.xml");
   const quiet = [`--junitxml=${results}`, "-q", "-rfEs", "-p", "no:cacheprovider", "-W", "ignore"];
-  const args = ["-m", "pytest", ...quiet, ...files, ...flags.filter((flag) => flag !== "--sample")];
+  const args = [
+    "-m",
+    "pytest",
+    ...quiet,
+    ...files,
+    ...flags.filter((flag) => flag !== "--sample" && flag !== "--paxos"),
+  ];
   // pytest writes its logs into the working directory.
   const { status } = spawnSync(python, args, { cwd: directory, env, stdio: "inherit" });
   // Status 1 means that tests failed, which the report shows.

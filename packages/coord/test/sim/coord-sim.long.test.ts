@@ -5,14 +5,17 @@ import { simulateServers } from "./simulate-servers.ts";
 /** `npm run sim -- coord` runs more seeds. */
 const seeds = scaledSeeds(5);
 
-test("servers and clients with all faults keep ZooKeeper's guarantees, and recover afterwards", async () => {
-  const violations: string[] = [];
-  for (const seed of seeds) {
-    const { violation } = await simulateServers({ seed });
-    if (violation !== undefined) violations.push(`SEED=${seed}: ${violation}`);
-  }
-  expect(violations).toEqual([]);
-});
+test.each(["zab", "paxos"] as const)(
+  "%s: servers and clients with all faults keep ZooKeeper's guarantees, and recover afterwards",
+  async (protocol) => {
+    const violations: string[] = [];
+    for (const seed of seeds) {
+      const { violation } = await simulateServers({ seed, protocol });
+      if (violation !== undefined) violations.push(`SEED=${seed}: ${violation}`);
+    }
+    expect(violations).toEqual([]);
+  },
+);
 
 test("the same seed always gives the same run", async () => {
   const once = await simulateServers({ seed: 1 });

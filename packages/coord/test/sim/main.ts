@@ -1,4 +1,4 @@
-// Simulates the released servers and clients: `npm run sim -- coord [--seeds N] [--base B] [--json]`.
+// Simulates the released servers and clients: `npm run sim -- coord [--seeds N] [--base B] [--protocol zab|paxos] [--json]`.
 // - `--seed N --trace` repeats one run and prints its trace.
 // - `--twice` runs each seed twice and compares the traces.
 // - `--plants` puts known mistakes into the code, and checks that N seeds find each. `--plant NAME` uses only one.
@@ -11,6 +11,7 @@ const { values } = parseArgs({
     seeds: { type: "string", default: "100" },
     base: { type: "string", default: "1" },
     seed: { type: "string" },
+    protocol: { type: "string", default: "zab" },
     duration: { type: "string" },
     plant: { type: "string" },
     plants: { type: "boolean", default: false },
@@ -19,6 +20,7 @@ const { values } = parseArgs({
     json: { type: "boolean", default: false },
   },
 });
+const protocol = values.protocol as "zab" | "paxos";
 const base = Number(values.seed ?? values.base);
 const plant = plants.find(({ name }) => name === values.plant);
 if (values.plant !== undefined && plant === undefined) throw new RangeError(`unknown mistake "${values.plant}"`);
@@ -39,7 +41,12 @@ let hash = 0;
 let events = 0;
 let violations = 0;
 for (let seed = base; seed < base + count; seed += 1) {
-  const options = { seed, trace: values.trace, ...(values.duration ? { durationMs: Number(values.duration) } : {}) };
+  const options = {
+    seed,
+    protocol,
+    trace: values.trace,
+    ...(values.duration ? { durationMs: Number(values.duration) } : {}),
+  };
   const report = await simulate(options);
   if (values.trace) console.log(report.trace.join("\n"));
   add(counts, report.counts);
@@ -81,9 +88,9 @@ async function tryPlants(seedsMax: number): Promise<number> {
     let seed = base - 1;
     let found: string | undefined;
     while (found === undefined && seed < base - 1 + seedsMax)
-      found = (await simulatePlanted({ seed: (seed += 1) })).violation;
+      found = (await simulatePlanted({ protocol, seed: (seed += 1) })).violation;
     const { user: planted, system: more } = process.cpuUsage(from);
-    const isClean = found === undefined || (await simulateServers({ seed })).violation === undefined;
+    const isClean = found === undefined || (await simulateServers({ seed, protocol })).violation === undefined;
     const mark = found === undefined ? "MISSED " : isClean ? "caught " : "UNCLEAN";
     if (found === undefined || !isClean) missed += 1;
     const effort = `seed ${seed}, ${((planted + more) / 1e6).toFixed(1)} s`.padEnd(18);

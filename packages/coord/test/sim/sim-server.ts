@@ -1,4 +1,4 @@
-import { type AsyncMachine, openReplica, type Replica, type ReplicaStatus, zab } from "@tutti/consensus";
+import { type AsyncMachine, openReplica, paxos, type Replica, type ReplicaStatus, zab } from "@tutti/consensus";
 import type { SimProcess, SimWorld, Torment } from "@tutti/consensus/sim";
 import { assert } from "@tutti/stdx";
 import { CoordError } from "../../src/coord-error.ts";
@@ -104,7 +104,7 @@ export class SimServer {
       const replica = await openReplica({
         ...parts.replicaOptions,
         machine: this.#witness(process, parts, now),
-        protocol: zab({
+        protocol: { zab, paxos }[shape.options.protocol]({
           silenceTicks: 20,
           joinTicks: 40,
           stallTicks: 100,
@@ -114,6 +114,8 @@ export class SimServer {
         segmentBytes: shape.segmentBytes,
       });
       if (!process.isAlive) return;
+      // The simulation damages files on purpose.
+      replica.events.on("warning", () => undefined);
       replica.events.on("leader", ({ leader }) => {
         this.#led = leader === id ? now() : undefined;
         this.#lastActive.clear();

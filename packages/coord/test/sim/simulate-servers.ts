@@ -16,6 +16,8 @@ import { type ServerShape, SimServer } from "./sim-server.ts";
 
 export interface SimulationOptions {
   readonly seed: number;
+  /** Default `zab`. */
+  readonly protocol?: "zab" | "paxos";
   /** Virtual time with faults in ms. Default 1500. */
   readonly durationMs?: number;
   /** True to keep the last lines of the trace. */
@@ -85,13 +87,14 @@ function prefixed(prefix: string, counts: Readonly<Record<string, number>>): Rec
   return Object.fromEntries(Object.entries(counts).map(([name, count]) => [`${prefix} ${name}`, count]));
 }
 
-function drawShape(chance: Prng): ServerShape {
+function drawShape(chance: Prng, { protocol = "zab" }: SimulationOptions): ServerShape {
   const voterCount = [3, 3, 3, 3, 5, 1][chance.nextBelow(6)] ?? 3;
   const observerCount = chance.nextUnit() < 0.2 ? 1 : 0;
   const ids = Array.from({ length: voterCount + observerCount }, (_, index) => index + 1);
   const sessionTimeoutMsMin = 150 + chance.nextBelow(chance.nextUnit() < 0.5 ? 100 : 500);
   const isNarrow = chance.nextUnit() < 0.3;
   const options = resolveServerOptions({
+    protocol,
     tickTimeMs: 20 + chance.nextBelow(40),
     sessionTimeoutMsMin,
     sessionTimeoutMsMax: sessionTimeoutMsMin + 100 + chance.nextBelow(500),
@@ -120,7 +123,7 @@ function createEnsemble(options: SimulationOptions, durationMs: number): Ensembl
     return server;
   };
   const drawn = createSimWorld({ seed: options.seed, ids: [], main: () => undefined });
-  const shape = drawShape(drawn.chance(1));
+  const shape = drawShape(drawn.chance(1), options);
   const { voters, observers } = shape.members;
   const world: SimWorld = createSimWorld({
     seed: options.seed,

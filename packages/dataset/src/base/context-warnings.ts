@@ -21,6 +21,8 @@ const failableCodes: readonly WarningCode[] = warningCodes.filter(
     code !== "TUTTI_SHARED_MOUNT" &&
     code !== "TUTTI_DIFFERENT_STATE" &&
     code !== "TUTTI_STATE_VIEW" &&
+    code !== "TUTTI_DAMAGED_FILE" &&
+    code !== "TUTTI_CLOCK_AHEAD" &&
     code !== "TUTTI_COPIED_BUFFER" &&
     code !== "TUTTI_COPIED_MODULE_DATA",
 );

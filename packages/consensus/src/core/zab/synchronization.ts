@@ -116,17 +116,23 @@ export function sendUpToDate(state: ZabState, learner: Learner): void {
 }
 
 /**
- * Cuts the log after `zxid`. Stops the replica and returns false if the log does not hold `zxid` or entries after it
+ * Cuts the log after `zxid`. Rejects the history and returns false if the log does not hold `zxid` or entries after it
  * are applied, because the cut would then leave a wrong history.
  */
 export function cutHistory(state: ZabState, zxid: Zxid): boolean {
   if (zxid < state.delivered || !state.log.holds(zxid)) {
     const held = `log ${formatZxid(state.log.base)}..${formatZxid(state.log.end)}, applied ${formatZxid(state.delivered)}`;
-    state.out.fatal({ reason: "history-mismatch", detail: `cannot truncate the log to ${formatZxid(zxid)}; ${held}` });
+    rejectHistory(state, `cannot truncate the log to ${formatZxid(zxid)}; ${held}`);
     return false;
   }
   if (zxid < state.log.end) state.log.truncate(zxid);
   return true;
+}
+
+/** Stops the replica. A member without a vote looks for another leader instead: it may have lost its promise, and joined a deposed one. */
+function rejectHistory(state: ZabState, detail: string): void {
+  if (state.epochs.voting) state.out.fatal({ reason: "history-mismatch", detail });
+  else request(state, { to: "looking", reason: detail });
 }
 
 export function onSnap(learning: Learning, message: Of<"snap">): void {
@@ -191,13 +197,13 @@ function installHistory(state: ZabState, learning: Learning): boolean {
 
 /**
  * Replaces the log by a snapshot and its entries in one write, so that a crash cannot leave a mixture. Returns false
- * and stops the replica if the history is incomplete or older than the applied state.
+ * and rejects the history if it is incomplete or older than the applied state.
  */
 export function replaceHistory(state: ZabState, incoming: IncomingHistory): boolean {
   const end = incoming.entries.at(-1)?.zxid ?? incoming.position;
   if (!incoming.complete || end < state.delivered) {
     const detail = `cannot install a snapshot ending at ${formatZxid(end)} on a replica that applied ${formatZxid(state.delivered)}`;
-    state.out.fatal({ reason: "history-mismatch", detail });
+    rejectHistory(state, detail);
     return false;
   }
   const { position, chunks, configuration } = incoming;
