@@ -60,8 +60,10 @@ export async function openBroker(options: OpenOptions): Promise<Broker> {
         options.warn(`topic ${name}: the folder ${folder} is missing, so the topic starts empty`);
       await table.set(name, stored);
     }
-    const nextId = entries.find(({ key }) => key[0] === "counter" && key[1] === "topic-id")?.value;
-    await table.removeDeleted((nextId as number | undefined) ?? 0);
+    const counter = entries.find(({ key }) => key[0] === "counter" && key[1] === "topic-id")?.value;
+    const nextId = (counter as number | undefined) ?? 0;
+    await table.removeDeleted(nextId);
+    await table.keepOrphans(nextId);
   } catch (thrown) {
     await changes.close();
     throw thrown;

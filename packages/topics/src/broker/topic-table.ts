@@ -20,6 +20,9 @@ export interface TopicTableOptions {
   readonly warn: (message: string) => void;
 }
 
+/** An empty file in the directory of a topic that the journal has lost. */
+const orphanMark = "orphan";
+
 /** The state that every server has, also if it does not lead: topics, the logs of their partitions, and ACLs. */
 export class TopicTable {
   readonly acls: AclTable = new AclTable();
@@ -130,11 +133,37 @@ export class TopicTable {
 
   /** Removes directories of topics whose deletion was interrupted. `nextId`: no topic had this id yet. */
   async removeDeleted(nextId: number): Promise<void> {
-    const used = new Set(this.topics().map(directoryOf));
-    for (const name of await this.#options.store.listDirectories()) {
-      const id = /~(\d+)$/.exec(name)?.[1];
-      if (id !== undefined && Number(id) < nextId && !used.has(name)) await this.#options.store.removeDirectory(name);
+    const { store } = this.#options;
+    for (const { name, id } of await this.#unusedDirectories()) {
+      if (id < nextId && !(await (await store.openDirectory(name)).list()).includes(orphanMark))
+        await store.removeDirectory(name);
     }
+  }
+
+  /**
+   * Marks the directories of topics that the journal has lost. They would count as deleted once new topics have taken their
+   * ids. Returns the first id that is free.
+   */
+  async keepOrphans(nextId: number): Promise<number> {
+    const { store, warn } = this.#options;
+    const orphans = (await this.#unusedDirectories()).filter(({ id }) => id >= nextId);
+    for (const { name } of orphans) {
+      warn(
+        `the folder ${name} belongs to a topic whose entry is lost; it is not served, and stays until you delete it`,
+      );
+      const directory = await store.openDirectory(name);
+      await (await directory.open(orphanMark)).close();
+      await directory.sync();
+    }
+    return Math.max(nextId, ...orphans.map(({ id }) => id + 1));
+  }
+
+  async #unusedDirectories(): Promise<readonly { readonly name: string; readonly id: number }[]> {
+    const used = new Set(this.topics().map(directoryOf));
+    return (await this.#options.store.listDirectories()).flatMap((name) => {
+      const id = /~(\d+)$/.exec(name)?.[1];
+      return id === undefined || used.has(name) ? [] : [{ name, id: Number(id) }];
+    });
   }
 
   /** Deletes what retention no longer keeps, and compacts. One run at a time. */

@@ -93,6 +93,12 @@ export class LeaderChanges implements Changes {
     await this.#send({ kind: "delete-before", place: placeOf(partition), offset });
   }
 
+  /** Makes all members continue a partition after the records in this member's files. */
+  async adopt(partition: Partition, nowMs: number): Promise<void> {
+    const state = (await partition.log.stateOfDisk()).store();
+    await this.#send({ kind: "adopt", place: placeOf(partition), state, nowMs });
+  }
+
   async clean(nowMs: number): Promise<void> {
     await this.#send({ kind: "clean", nowMs });
   }

@@ -83,6 +83,10 @@ export class ReplicatedTopics implements Machine {
     );
   }
 
+  get nextTopicId(): number {
+    return (this.journal.get(["counter", "topic-id"]) as number | undefined) ?? 0;
+  }
+
   /** Refuses changes of earlier leaders. Otherwise a transaction could get records after its end. */
   prepare(request: Uint8Array, { epoch }: PrepareContext): PrepareResult {
     return termOf(request) === epoch ? { txn: request } : { reject: nothing };
@@ -101,7 +105,10 @@ export class ReplicatedTopics implements Machine {
       const stored = outcome.catch((thrown: unknown) => this.#judge(thrown));
       // Compaction may take long, and delays no other change.
       if (sent.change.kind === "clean") this.#cleaning = stored;
+      // An adoption may copy records, so later changes wait, as they do for a snapshot.
+      else if (sent.change.kind === "adopt") return stored;
       else this.#watch(stored);
+      return undefined;
     });
     return nothing;
   }
@@ -202,12 +209,30 @@ export class ReplicatedTopics implements Machine {
     change: Exclude<Change, { readonly kind: "put" | "clean" }>,
     batch: Uint8Array,
   ): Promise<unknown> {
+    if (change.kind === "adopt") return this.#adopt(partition, change);
     if (change.kind === "delete-before") return partition.log.deleteBefore(change.offset);
     if (change.kind === "end-transaction") {
       return partition.end(change.marker, change.nowMs);
     }
     // A copy, because the log of the ensemble keeps the other one, and the offset is written into it.
     return partition.append(copyBytes(batch), change.nowMs);
+  }
+
+  /**
+   * The journal has lost the producers and transactions of the adopted records, and gives their ids to others. So their
+   * sequences do not count, and their open transactions are aborted.
+   */
+  async #adopt(partition: Partition, { state, nowMs }: Extract<Change, { readonly kind: "adopt" }>): Promise<void> {
+    const { log } = partition;
+    const { producers, nextOffset } = log.state.store();
+    const unknown = state.open.filter(([producerId, firstOffset]) => log.state.openSince(producerId) !== firstOffset);
+    await partition.untilStored(nextOffset);
+    if (!(await this.#copy(partition, state))) return;
+    log.resume({ ...state, producers });
+    for (const [producerId] of unknown) {
+      const producerEpoch = log.state.producers.epochOf(producerId) ?? 0;
+      await partition.end({ producerId, producerEpoch, isCommit: false }, nowMs);
+    }
   }
 
   /** Resolves when the journal has all changes that were applied so far. */
@@ -261,7 +286,7 @@ export class ReplicatedTopics implements Machine {
     const stored = topicsIn(this.journal.entries());
     for (const { name } of this.table.topics()) if (!stored.has(name)) await this.table.set(name, null);
     for (const [name, topic] of stored) await this.table.set(name, topic);
-    await this.table.removeDeleted((this.journal.get(["counter", "topic-id"]) as number | undefined) ?? 0);
+    await this.table.removeDeleted(this.nextTopicId);
     for (const { state, ...place } of partitions) {
       if (loads !== this.#loads) return;
       const partition = this.table.findPartition(place);

@@ -226,14 +226,15 @@ export class TopicsMember {
 
   /** Returns why this member cannot serve; undefined if it can. */
   findProblem(): string | undefined {
-    const { stall, isRemoved, role, rejections = [] } = this.status ?? {};
+    const { stall, isRemoved, role, rejections = [], damagedMembers } = this.status ?? {};
     if (stall !== undefined || this.leader !== undefined) return stall;
     if (isRemoved === true) return "this server was removed from the ensemble";
     const waiting = "this server has no leader, or is catching up";
     if (rejections[0] !== undefined) return `${waiting}: ${rejections[0].reason}`;
     if (role !== "looking") return waiting;
     const quorum = `${Math.floor(this.voters.length / 2) + 1} of ${this.voters.length}`;
-    return `this server has no leader: ${quorum} voting servers must agree. ${voteHint}`;
+    const damage = damagedMembers === undefined ? "" : `; ${damagedMembers}`;
+    return `this server has no leader: ${quorum} voting servers must agree${damage}. ${voteHint}`;
   }
 
   #readMembers(): void {
@@ -342,11 +343,29 @@ export class TopicsMember {
     if (this.clusterId === undefined) {
       await changes.put([{ key: ["cluster"], value: clock.drawName().toString(36) }]);
     }
+    await this.#keepUnloggedData(changes);
     const { table, journal } = this.#machine;
     const clusterId = this.clusterId ?? "";
     const broker = await Broker.open({ clock, clusterId, table, changes, journal, inform, cleanEveryMs });
     if (this.#term === own) own.broker = broker;
     else await broker.close(this.#notLeader());
+  }
+
+  /**
+   * After the recovery of a quorum, the files may have more than the log. New records would then get offsets that are taken,
+   * and be dropped as repetitions.
+   */
+  async #keepUnloggedData(changes: LeaderChanges): Promise<void> {
+    const { table, nextTopicId } = this.#machine;
+    const freeId = await table.keepOrphans(nextTopicId);
+    if (freeId > nextTopicId) await changes.put([{ key: ["counter", "topic-id"], value: freeId }]);
+    for (const partition of table.partitions().filter(({ log }) => log.isReplaying)) {
+      const { topic, index, log } = partition;
+      this.#options.warn(
+        `${topic}-${index}: keeps the offsets ${log.state.nextOffset} to ${log.endOffset - 1}, which the log of the ensemble has lost`,
+      );
+      await changes.adopt(partition, this.#options.clock.nowMs());
+    }
   }
 
   #endTerm(): void {

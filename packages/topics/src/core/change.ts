@@ -1,5 +1,6 @@
 import { readUint32, writeInt32 } from "./bytes.ts";
 import type { JournalEntry } from "./journal-entry.ts";
+import type { StoredPartitionState } from "./partition-state.ts";
 import type { Marker } from "./record-batch.ts";
 
 /** A partition of one topic. A topic that is created again with the same name has another id. */
@@ -20,6 +21,13 @@ export type Change =
       readonly nowMs: number;
     }
   | { readonly kind: "delete-before"; readonly place: ChangedPartition; readonly offset: number }
+  /** The leader's files have records that the log has lost. `state`: that of the partition after them. */
+  | {
+      readonly kind: "adopt";
+      readonly place: ChangedPartition;
+      readonly state: StoredPartitionState;
+      readonly nowMs: number;
+    }
   | { readonly kind: "clean"; readonly nowMs: number };
 
 export interface SentChange {

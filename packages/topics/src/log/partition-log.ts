@@ -297,7 +297,7 @@ export class PartitionLog {
       await active.cut();
       // Otherwise refused batches could return after a power cut.
       if (this.#options.isSynced) await this.#sync();
-      this.state = await this.#stateOfDisk();
+      this.state = await this.stateOfDisk();
       this.#plannedBytes = active.byteCount;
       this.#plannedFirstMs = active.firstTimestampMs;
       this.#failure = undefined;
@@ -319,7 +319,8 @@ export class PartitionLog {
     this.#cancelRecovery ??= processClock.after(recoveryDelayMs, attempt, { unref: true });
   }
 
-  async #stateOfDisk(): Promise<PartitionState> {
+  /** Reads the state after all batches of the files. No write may be in flight. */
+  async stateOfDisk(): Promise<PartitionState> {
     const { segments, state } = await openSegments(this.#directory, this.#options);
     await Promise.all(segments.map((segment) => segment.close()));
     return state;
