@@ -20,12 +20,14 @@ import { openSource, sourceOfScan } from "../frame/tables/source-scan.ts";
 import type { ColumnBatch } from "../plan/column-batch.ts";
 import { numberedNames } from "../plan/column-names.ts";
 import type { Schema } from "../plan/data-type.ts";
+import { isSorted } from "../plan/order/row-order.ts";
 import { explainStages } from "../plan/physical/explain-stages.ts";
 import type { ScanNode } from "../plan/plan-node.ts";
 import type { ResolvedHole, ResolvedPlan, TextPlan } from "../plan/resolved-plan.ts";
 import type { FrameSplit } from "../rdd/frame-split.ts";
 import type { EngineConnection } from "./connection/engine-connection.ts";
 import { lendJsFunctions } from "./connection/js-plan-functions.ts";
+import { parseTextFacts } from "./connection/parse-text-facts.ts";
 import { checkSqlText } from "./connection/sql-text.ts";
 import { flowOfText } from "./connection/text-flow.ts";
 import { sparkDifferencesOf } from "./dialect/spark-differences.ts";
@@ -64,6 +66,7 @@ export class DuckDbEngine implements FrameEngine {
     stage: (...parts) => this.#stage(...parts),
   };
   readonly dialect: EngineDialect = {
+    factsOf: (text, scope) => this.#host.withConnection((connection) => parseTextFacts(text, connection), scope),
     partsOf: (text, scope) => this.#partsOf(text, scope),
     sparkDifferencesOf: (text, written, scope) =>
       this.#host.withConnection((connection) => sparkDifferencesOf(text, written, connection), scope),
@@ -183,7 +186,8 @@ export class DuckDbEngine implements FrameEngine {
   }
 
   async #stage(whole: ResolvedPlan, target: SinkTarget, run: QueryRun): Promise<StagedRows> {
-    const staging = stagingOf(whole.schema, target);
+    const given = stagingOf(whole.schema, target);
+    const staging = "files" in given ? { ...given, files: { ...given.files, isOrdered: isSorted(whole) } } : given;
     try {
       return await this.#withQuery(whole, { ...run, writeId: target.job.id }, (runner) =>
         runner.stage(staging, target.write),
@@ -243,7 +247,11 @@ export class DuckDbEngine implements FrameEngine {
   }
 
   /** Fixes the files and the versions of tables that one query reads. */
-  async #open(whole: ResolvedPlan, { scope, writeId }: QueryRun, firstRows?: FirstRows): Promise<OpenedQuery> {
+  async #open(
+    whole: ResolvedPlan,
+    { scope, writeId, isOrdered }: QueryRun,
+    firstRows?: FirstRows,
+  ): Promise<OpenedQuery> {
     const { promise: closed, resolve } = Promise.withResolvers<void>();
     const reader = { closed };
     const leave = async (): Promise<void> => {
@@ -256,7 +264,7 @@ export class DuckDbEngine implements FrameEngine {
     this.#queries.add(reader);
     try {
       const pinned = await this.#tools.scans.pin(whole, scope.signal, firstRows);
-      const query = await openTables(pinned, this.#tools, { scope, writeId, firstRows });
+      const query = await openTables(pinned, this.#tools, { scope, writeId, isOrdered, firstRows });
       return { ...query, close: () => query.close().then(leave) };
     } catch (thrown) {
       await leave();

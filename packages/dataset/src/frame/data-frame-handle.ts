@@ -13,6 +13,7 @@ import { checkCount, checkFunction, checkFraction, checkSeed } from "../base/che
 import { parseDuration } from "../plan/parse/parse-duration.ts";
 import type { PlanNode, PlanShape } from "../plan/plan-node.ts";
 import { shorten } from "../base/shorten.ts";
+import { fixedPlan, inputOfSplit } from "./fixed-plan.ts";
 import type { StreamOptions, StreamQuery } from "./streams/stream-query.ts";
 import { createColumn, isColumn, toExpression, toSortKey } from "./columns/column-handle.ts";
 import type { DataFrame, JoinOptions } from "./data-frame.ts";
@@ -208,10 +209,11 @@ class FrameHandle extends FrameActions implements Methods {
         "invalid-argument",
         `randomSplit: at least one weight must be positive, got ${shorten(weights)}`,
       );
+    const input = inputOfSplit(this.session, this.plan);
     let from = 0;
     return weights.map((weight, index) => {
       const to = index === weights.length - 1 ? 1 : from + weight / total;
-      const part = this.derive({ kind: "sample", input: this.plan, from, to, seed });
+      const part = this.derive({ kind: "sample", input, from, to, seed });
       from = to;
       return part;
     });
@@ -342,7 +344,7 @@ class FrameHandle extends FrameActions implements Methods {
   }
 
   get stat(): unknown {
-    return createFrameStatistics(this);
+    return createFrameStatistics(this, (by) => new FrameHandle(this.session, fixedPlan(this.plan, by)));
   }
 
   get rdd(): unknown {
@@ -421,16 +423,27 @@ class FrameHandle extends FrameActions implements Methods {
   }
 
   cache(): FrameHandle {
-    if (this.plan.kind === "kept") return this;
-    return this.derive({ kind: "kept", attachment: this.session.host.newKey(), input: this.plan });
+    return this.#cache("cache()");
   }
 
   persist(): FrameHandle {
-    return this.cache();
+    return this.#cache("persist()");
+  }
+
+  #cache(callText: string): FrameHandle {
+    const { caches, host } = this.session;
+    if (this.plan.kind === "kept") {
+      caches.persist(this.plan);
+      return this;
+    }
+    const cached = { kind: "kept", attachment: host.newKey(), input: this.plan } as const;
+    caches.add(cached, callText);
+    return this.derive(cached);
   }
 
   async unpersist(): Promise<void> {
     if (this.plan.kind !== "kept") return;
+    this.session.caches.unpersist(this.plan);
     for (const query of this.session.queries.all) query.unpersisted.add(this.plan.attachment);
     await this.session.release(this.plan.attachment);
   }

@@ -322,20 +322,21 @@ export interface DataFrame<
   summary(...statistics: readonly string[]): DataFrame;
 
   /**
-   * Keeps the result of the next action until `unpersist`, or until the context is closed.
+   * Returns a new frame that keeps its rows from its first action until `unpersist`, or until the context is closed. Use the returned
+   * frame: unlike in Spark, this one stays uncached. A frame that is itself a result of `cache` is cached again, and returned.
    * @example
    * const large = sales.filter((c) => c.qty.gt(2)).cache();
    * await large.count(); // => 2
    */
   cache(): DataFrame<S>;
   /**
-   * Keeps the result of the next action: the same as `cache`.
+   * Returns a new frame that keeps its rows: the same as `cache`. Use the returned frame, because this one stays uncached.
    * @example
    * await sales.persist().count(); // => 3
    */
   persist(): DataFrame<S>;
   /**
-   * Frees the cached result. Later actions run the query again.
+   * Frees the cached result. Later actions run the query again, until `cache` is called on this frame.
    * @example
    * const cached = sales.cache();
    * await cached.unpersist();

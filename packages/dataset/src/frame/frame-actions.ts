@@ -256,7 +256,7 @@ export abstract class FrameActions {
       convert,
     }: { readonly keepsAllRows?: boolean; readonly convert?: RowConversion | undefined },
   ): AsyncGenerator<AnyRow[]> {
-    const plan = await this.session.resolve(this.plan, query.scope);
+    const plan = await this.session.resolve(this.plan, query.scope, { action: query });
     const build = objectBuilder(plan.schema.map(({ name }) => name));
     const convertRow = convert?.(plan.schema);
     const ready = readyResults.get(this.plan)?.read(plan.schema);
@@ -318,7 +318,7 @@ export abstract class FrameActions {
 
   async toColumns(given?: QueryOptions): Promise<Record<string, ArrayLike<unknown>>> {
     return await this.#run("toColumns", checkQueryOptions("toColumns", given), async (query) => {
-      const plan = await this.session.resolve(this.plan, query.scope);
+      const plan = await this.session.resolve(this.plan, query.scope, { action: query });
       const parts: ArrayLike<unknown>[][] = plan.schema.map(() => []);
       // Copies the columns, because the embedded engine may reuse the memory of a chunk.
       for await (const { columns } of this.#columns(query, plan))
@@ -372,7 +372,7 @@ export abstract class FrameActions {
     const { arrow, ...options } = checkArrowOptions("toArrow", given);
     const { arrowTable } = await import("../formats/arrow/arrow-table.ts");
     return await this.#run("toArrow", options, async (query) => {
-      const plan = await this.session.resolve(this.plan, query.scope);
+      const plan = await this.session.resolve(this.plan, query.scope, { action: query });
       return await arrowTable(plan.schema, this.#columns(query, plan), arrow);
     });
   }
@@ -382,16 +382,17 @@ export abstract class FrameActions {
     return this.session.host.createRdd({ kind: "frame", as, open: (scope) => this.split(scope), persisted: {} });
   }
 
-  /** Splits the rows into parts for tasks. */
-  async split(scope: QueryScope): Promise<readonly FrameSplit[]> {
+  /** Splits the rows into parts for tasks. `isOrdered`: each row has the same place in every run. */
+  async split(scope: QueryScope, options?: { readonly isOrdered?: boolean }): Promise<readonly FrameSplit[]> {
+    const isOrdered = options?.isOrdered === true;
     return await this.session.queries.run(
       { name: "rdd", plan: this.plan, options: {}, parent: scope },
       async (query) => {
         const { engine, plan, run } = await this.session.prepare(
           query,
-          await this.session.resolve(this.plan, query.scope),
+          await this.session.resolve(this.plan, query.scope, { action: query, isOrdered }),
         );
-        return await engine.split(plan, this.session.host.slotCount(), run);
+        return await engine.split(plan, this.session.host.slotCount(), { ...run, isOrdered });
       },
     );
   }

@@ -197,7 +197,7 @@ export interface FrameTransformations<S extends Shape> {
    */
   distinct(): DataFrame<S>;
   /**
-   * Keeps one row of those that are equal in these columns. Which one is undefined.
+   * Keeps one row of those that are equal in these columns: the first after `orderBy`, and otherwise any.
    * @param names The columns to compare. Default: all.
    * @throws `unknown-column` if the frame has no such column.
    * @example
@@ -266,7 +266,8 @@ export interface FrameTransformations<S extends Shape> {
    */
   sample(fraction: number, seed?: number): DataFrame<S>;
   /**
-   * Splits the rows randomly into disjoint parts, in these proportions.
+   * Splits the rows randomly into disjoint parts, in these proportions. The call fixes the random values that order or select the rows,
+   * as in `orderBy(rand())`.
    * @param weights The relative size of each part.
    * @param seed Default: 42.
    * @throws `invalid-argument` if a weight is negative, or if none is positive.

@@ -10,12 +10,17 @@ export function leavesOf(plan: PlanNode): readonly Leaf[] {
   return findInPlan(plan, isLeaf);
 }
 
-/** Returns the matching parts of a plan, inner ones first. */
-export function findInPlan<T extends object>(plan: PlanNode, matches: (value: object) => value is T): readonly T[] {
+/** Returns the matching parts of a plan, inner ones first. `enters`: false skips the parts of a value. */
+export function findInPlan<T extends object>(
+  plan: PlanNode,
+  matches: (value: object) => value is T,
+  enters?: (value: object) => boolean,
+): readonly T[] {
+  const partsToVisit = (value: object): object[] => (enters?.(value) === false ? [] : partsOf(value));
   const found = new Set<T>();
   const seen = new Set<object>([plan]);
   // A list replaces recursion, because a plan can be deeper than the stack.
-  const open = [{ value: plan as object, parts: partsOf(plan) }];
+  const open = [{ value: plan as object, parts: partsToVisit(plan) }];
   for (let top = open.at(-1); top !== undefined; top = open.at(-1)) {
     const part = top.parts.pop();
     if (part === undefined) {
@@ -23,7 +28,7 @@ export function findInPlan<T extends object>(plan: PlanNode, matches: (value: ob
       if (matches(top.value)) found.add(top.value);
     } else if (!seen.has(part)) {
       seen.add(part);
-      open.push({ value: part, parts: partsOf(part) });
+      open.push({ value: part, parts: partsToVisit(part) });
     }
   }
   return [...found];

@@ -83,6 +83,8 @@ export type PlanShape =
       readonly to: number;
       readonly seed: number;
     }
+  /** The input, with the same random values in every action if they order or select its rows, or are in the column `by`. */
+  | { readonly kind: "fixed"; readonly input: PlanNode; readonly attachment: Attachment; readonly by?: Expression }
   | UnpivotNode
   | GapNode
   /** Statistics of columns, one row for each. */
@@ -98,8 +100,8 @@ export type PlanShape =
   | { readonly kind: "watermark"; readonly input: PlanNode; readonly name: string; readonly delayMs: number }
   /** The input. Writes and RDDs read from it how to divide the rows. */
   | { readonly kind: "repartition"; readonly input: PlanNode; readonly layout: RowLayout }
-  /** A plan that is already analyzed. Streams rewrite analyzed plans. */
-  | { readonly kind: "analyzed"; readonly plan: ResolvedPlan };
+  /** A plan that is already analyzed. Streams rewrite analyzed plans, and set `isBatch`. */
+  | { readonly kind: "analyzed"; readonly plan: ResolvedPlan; readonly isBatch?: true };
 
 /** A text in Spark SQL, with all that its names stand for. */
 export interface LinkedText<Input = PlanNode> {

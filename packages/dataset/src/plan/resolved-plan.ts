@@ -57,6 +57,14 @@ export interface Watermark {
   readonly delayMs: number;
 }
 
+/** Fixes the random values that order or select the rows of a plan. */
+export interface FixedValues {
+  /** Its id is the seed. */
+  readonly attachment: Attachment;
+  /** Position of a column whose random values are fixed, too. */
+  readonly column: number | undefined;
+}
+
 export type ResolvedPlanShape =
   /** `columns` are the names in the files of the columns that are read. */
   | { readonly kind: "scan"; readonly scan: ScanNode; readonly columns: readonly string[] }
@@ -78,6 +86,8 @@ export type ResolvedPlanShape =
       readonly input: ResolvedPlan;
       /** True for rows that depend on the state of a stream. Its input is empty, so its rows are lost once they are released. */
       readonly isState?: boolean;
+      /** True for rows that the uses of a frame share within one action. They are released at its end. */
+      readonly isTemporary?: true;
       /**
        * Set for a query of `WITH RECURSIVE`, which each reader computes anew. The attachment is its name. The input is the union of its
        * anchor and its step, in which a leaf of the kind `input` stands for the previous level.
@@ -92,6 +102,8 @@ export type ResolvedPlanShape =
       readonly columns: readonly Resolved[];
       /** True if the engine must compute the rows once for all their readers. Only rewrites set it. */
       readonly isMaterialized?: true;
+      /** Set if the projection only marks the input of a split. The engine and the optimizer ignore it. */
+      readonly fixes?: FixedValues;
     }
   | { readonly kind: "filter"; readonly input: ResolvedPlan; readonly predicate: Resolved }
   /** Columns: the keys, then the aggregates. */
@@ -104,7 +116,13 @@ export type ResolvedPlanShape =
       /** Position of the key whose time windows are merged where they overlap. */
       readonly session?: number;
     }
-  | { readonly kind: "sort"; readonly input: ResolvedPlan; readonly keys: readonly ResolvedSortKey[] }
+  | {
+      readonly kind: "sort";
+      readonly input: ResolvedPlan;
+      readonly keys: readonly ResolvedSortKey[];
+      /** Set if the planner has chosen keys without ties. `unsorted`: the program has not asked for an order. */
+      readonly total?: "sorted" | "unsorted";
+    }
   | { readonly kind: "limit"; readonly input: ResolvedPlan; readonly count?: number; readonly offset: number }
   | {
       readonly kind: "distinct";

@@ -119,6 +119,12 @@ export function mapPlan(
   return mapNode(plan, change, inner);
 }
 
+/** Like {@link mapPlan}, but returns the node itself if none of its inputs and subqueries changes. */
+export function withParts(plan: ResolvedPlan, madeOf: (part: ResolvedPlan) => ResolvedPlan): ResolvedPlan {
+  const isSame = [...inputsOf(plan), ...subqueriesOf(plan)].every((part) => madeOf(part) === part);
+  return isSame ? plan : mapPlan(plan, madeOf);
+}
+
 /** Like {@link mapPlan}, but leaves the plans of subqueries to `inner`, which changes each expression. */
 export function mapNode(
   plan: ResolvedPlan,

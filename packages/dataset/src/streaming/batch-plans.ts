@@ -55,7 +55,7 @@ export class BatchPlans {
   }
 
   node(plan: ResolvedPlan): PlanNode {
-    return this.#session.node({ kind: "analyzed", plan });
+    return this.#session.node({ kind: "analyzed", plan, isBatch: true });
   }
 
   inMemory(rows: readonly object[], schema: Schema): ResolvedPlan {

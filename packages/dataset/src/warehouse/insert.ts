@@ -20,7 +20,6 @@ import type {
   WrittenQuery,
 } from "../plan/parse/commands/command-tree.ts";
 import { takeProperty } from "../plan/parse/commands/parse-clauses.ts";
-import { optimize } from "../plan/rules/optimize.ts";
 import { assignColumns, withDefaults, withStringsKept, type Assignment } from "../plan/sql/assign-columns.ts";
 import { isSameName } from "../plan/sql/column-scope.ts";
 import type { StoredTable } from "./catalog-objects.ts";
@@ -140,7 +139,10 @@ async function planDirectory(job: TextJob, insert: DirectoryInsert & WrittenQuer
     job.settings,
   );
   return async () => {
-    const { engine, plan, run } = await session.prepare(query, optimize(written));
+    const { engine, plan, run } = await session.prepare(
+      query,
+      await session.planner.plan(written, query.scope, { action: query }),
+    );
     query.rowCount += await reportingAbort(
       () => engine.save(plan, { ...form, directory, mode: "overwrite" }, run),
       signal,

@@ -13,7 +13,6 @@ import { ancestorsOf } from "../files/paths/listing.ts";
 import type { SaveTarget } from "../frame/session/frame-engine.ts";
 import type { RowLayout } from "../plan/plan-node.ts";
 import type { ResolvedPlan } from "../plan/resolved-plan.ts";
-import { optimize } from "../plan/rules/optimize.ts";
 import type { StoredTable } from "./catalog-objects.ts";
 import {
   directoryOfPartition,
@@ -50,7 +49,10 @@ export async function writeTableRows(
   const { warehouse, session, query, settings } = job;
   const { plan: written, ...form } = writingOf(rows.plan, change.table, settings);
   const committer = await committerOf(job, change);
-  const { engine, plan, run } = await session.prepare(query, optimize(written));
+  const { engine, plan, run } = await session.prepare(
+    query,
+    await session.planner.plan(written, query.scope, { action: query }),
+  );
   const target: SaveTarget = {
     ...form,
     directory: warehouse.resolve(change.table.location),

@@ -14,6 +14,7 @@ import { answerChecks } from "./answer-checks.ts";
 import { sqlChecks } from "./sql-checks.ts";
 import { streamChecks } from "./stream-checks.ts";
 import { modelChecks } from "./model-checks.ts";
+import { splitChecks } from "./split-checks.ts";
 import { startSpark } from "./start-spark.ts";
 
 const { values } = parseArgs({
@@ -50,6 +51,7 @@ const run = async (checks: Readonly<Record<string, () => Promise<void>>>): Promi
 
 await run(await answerChecks(spark, target));
 if (!values.sample) await run(modelChecks(spark));
+if (!values.sample) await run(splitChecks(spark));
 if (values.only === undefined) {
   const berlin = await connectSpark(target.address, { ...options, timeZone: "Europe/Berlin" });
   await runCases(berlin, casesOf("berlin", 1), tally.record);

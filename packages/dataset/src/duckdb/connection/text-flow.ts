@@ -24,12 +24,8 @@ export async function flowOfText(
   streams: readonly number[],
   connection: EngineConnection,
 ): Promise<TextFlow> {
-  const placeholders = placeholdersOf(text.holes);
   const [statement] = await parseSql(text, connection);
-  const names = [
-    ...placeholders.filter((_, index) => text.holes[index]?.kind === "frame"),
-    ...text.views.map(({ name }) => name),
-  ];
+  const names = inputNamesOf(text);
   const tables = new Map<string, Relation>();
   for (const [input, { schema }] of inputsOf(text).entries()) {
     const copies = schema.map(({ name }, column) => ({ name: name.toLowerCase(), input, column }));
@@ -43,10 +39,16 @@ export async function flowOfText(
   return { ...relation, copies };
 }
 
+/** Returns the names that the inputs of a text have in its syntax tree. */
+export function inputNamesOf({ holes, views }: TextPlan): readonly string[] {
+  const frames = placeholdersOf(holes).filter((_, index) => holes[index]?.kind === "frame");
+  return [...frames, ...views.map(({ name }) => name)];
+}
+
 let knownAggregates: ReadonlySet<string> | undefined;
 
 /** Returns the engine's aggregate functions, and its macros that call one, such as `geomean`. */
-async function aggregateNames(connection: EngineConnection): Promise<ReadonlySet<string>> {
+export async function aggregateNames(connection: EngineConnection): Promise<ReadonlySet<string>> {
   if (knownAggregates !== undefined) return knownAggregates;
   const rows = (await connection.rows(
     "SELECT DISTINCT function_name, macro_definition FROM duckdb_functions() WHERE function_type IN ('aggregate', 'macro')",
@@ -93,7 +95,10 @@ function selectOf(node: SyntaxNode, scope: Scope): Relation {
   return { ...from, combining: from.combining ?? combiningClause(clauses, scope), copies };
 }
 
-function combiningClause(clauses: SyntaxNode, { aggregates }: Scope): string | undefined {
+export const windowClause = "a window function";
+
+/** Names the part of a `SELECT` that makes a result depend on several rows. undefined: it has none. */
+export function combiningClause(clauses: SyntaxNode, { aggregates }: Pick<Scope, "aggregates">): string | undefined {
   if (childrenOf(clauses, "group_sets").length > 0 || clauses["aggregate_handling"] === "FORCE_AGGREGATES")
     return "GROUP BY";
   const clause = ["having", "qualify", "sample"].find((name) => clauses[name] !== null);
@@ -103,7 +108,7 @@ function combiningClause(clauses: SyntaxNode, { aggregates }: Scope): string | u
     childOf(childOf(child as SyntaxNode, "node"), "from_table")["type"] !== "EMPTY";
   const nodes = [clauses];
   for (const node of nodes) {
-    if (node["class"] === "WINDOW") return "a window function";
+    if (node["class"] === "WINDOW") return windowClause;
     if (node["class"] === "FUNCTION" && aggregates.has(lower(node["function_name"])))
       return `the aggregate function ${lower(node["function_name"])}`;
     for (const [key, child] of Object.entries(node))

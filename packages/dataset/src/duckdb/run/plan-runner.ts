@@ -10,6 +10,7 @@ import {
   type StagedRows,
 } from "../../frame/session/frame-engine.ts";
 import type { ColumnBatch } from "../../plan/column-batch.ts";
+import { isSorted } from "../../plan/order/row-order.ts";
 import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { isBlocking, rowsMaxOf } from "../../plan/row-bound.ts";
 import { volatilityOf } from "../../plan/functions/registry.ts";
@@ -101,7 +102,11 @@ export class PlanRunner {
   async save(target: SaveTarget): Promise<number> {
     const { directory: output, mode, options } = target;
     const { scope } = this.#run;
-    const into = (directory: string): CopyTarget => ({ form: fileFormOf(this.#plan.schema, target), directory });
+    const isOrdered = target.layout?.isMaximum === true || isSorted(this.#plan);
+    const into = (directory: string): CopyTarget => ({
+      form: { ...fileFormOf(this.#plan.schema, target), isOrdered },
+      directory,
+    });
     if (options.singleFile === true)
       return await writeFile(output, mode, (pending) => this.readAll(() => this.#copyWhole(into(pending))), scope);
     const written = await writeDirectory(

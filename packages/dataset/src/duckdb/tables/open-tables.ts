@@ -17,6 +17,7 @@ import type {
   TableScan,
 } from "../../frame/tables/table-source.ts";
 import { isSameType, typeText, type Schema } from "../../plan/data-type.ts";
+import { numbersRows } from "../../plan/order/row-order.ts";
 import type { ScanNode } from "../../plan/plan-node.ts";
 import { fileNameColumn, type ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { walkPlan } from "../../plan/walk-plan.ts";
@@ -92,7 +93,7 @@ export function plannedTableOf(scan: ScanNode): PlannedTable | undefined {
 export async function openTables(
   whole: ResolvedPlan,
   tools: TableTools,
-  run: Pick<QueryRun, "scope" | "writeId"> & { readonly firstRows?: FirstRows | undefined },
+  run: Pick<QueryRun, "scope" | "writeId" | "isOrdered"> & { readonly firstRows?: FirstRows | undefined },
 ): Promise<OpenedQuery> {
   const { scope, writeId, firstRows } = run;
   let hasTables = false;
@@ -116,6 +117,7 @@ export async function openTables(
   const tables = new Map<AnyTableSource, CheckedTable>();
   const descriptions: string[] = [];
   const query = { writeId, isRetained: scope.reads?.isRetained === true };
+  const isOrdered = hasTables && (run.isOrdered === true || numbersRows(whole));
   const unread = new Set(uses);
   const onRead = async (use: TableUse): Promise<void> => {
     if (!unread.delete(use) || [...unread].some(({ source }) => source === use.source)) return;
@@ -136,7 +138,7 @@ export async function openTables(
     }
     for (const use of uses) {
       const table = tables.get(use.source) as CheckedTable;
-      descriptions.push(await planUse(use, { ...tools, table, scope, firstRows, closers, onRead }));
+      descriptions.push(await planUse(use, { ...tools, table, scope, firstRows, isOrdered, closers, onRead }));
     }
     return {
       plan,
@@ -175,6 +177,8 @@ interface UseTools extends TableTools {
   readonly table: CheckedTable;
   readonly scope: QueryScope;
   readonly firstRows: FirstRows | undefined;
+  /** True if the rows of splits that are read at once must not mix. */
+  readonly isOrdered: boolean;
   readonly closers: (() => Promise<void>)[];
   /** Called when this thread has read all splits of a use. */
   readonly onRead: (use: TableUse) => Promise<void>;

@@ -23,7 +23,7 @@ import { callCode, type StoreCode } from "./store-code.ts";
 export interface SplitStore {
   /** Reads a split. Several calls may run at once. */
   readonly load: (part: unknown, options: LoadOptions) => Promise<void>;
-  /** Returns a query for the rows of all loaded splits, in no order. */
+  /** Returns a query for the rows of all loaded splits. With `isOrdered`, they are in the order of the calls of `load`. */
   readonly query: () => string;
   readonly close: () => Promise<void>;
 }
@@ -46,9 +46,13 @@ export function createSplitStore(
   {
     withConnection,
     spillDirectory,
-  }: Pick<EngineHost, "withConnection"> & { readonly spillDirectory?: string | undefined },
+    isOrdered = false,
+  }: Pick<EngineHost, "withConnection"> & {
+    readonly spillDirectory?: string | undefined;
+    readonly isOrdered?: boolean;
+  },
 ): SplitStore {
-  const rows = createRowTables(columns, withConnection);
+  const rows = createRowTables(columns, withConnection, isOrdered);
   const csv = createCsvFiles(columns, spillDirectory);
   return {
     async load(part, { scope, onRows }) {
@@ -104,28 +108,37 @@ interface RowAppender {
 }
 
 /** All splits share one table, because each table takes memory for each column. */
-function createRowTables(columns: Schema, withConnection: EngineHost["withConnection"]): Holder<RowAppender> {
+function createRowTables(
+  columns: Schema,
+  withConnection: EngineHost["withConnection"],
+  isOrdered: boolean,
+): Holder<RowAppender> {
   const table = `tutti_split_${randomUUID().replaceAll("-", "")}`;
   const indexes = columns.map((_, index) => index).join(",");
+  const itemsOf = (split: number): string => (isOrdered ? `*, ${split} AS split` : "*");
+  const query = isOrdered ? `(SELECT * EXCLUDE (split) FROM ${table} ORDER BY split, rowid)` : `SELECT * FROM ${table}`;
+  let splitCount = 0;
   let creating: Promise<void> | undefined;
   const run = async (sql: string): Promise<void> =>
     void (await withConnection((one) => one.run(sql, "brief"), QueryScope.root()));
-  const insert = async (rows: readonly Row[], scope: QueryScope): Promise<void> => {
+  const insert = async (rows: readonly Row[], split: number, scope: QueryScope): Promise<void> => {
     const checked = rowsInMemory(rows, columns);
-    await (creating ??= run(`CREATE TABLE ${table} AS ${emptySql(columns)}`));
+    await (creating ??= run(`CREATE TABLE ${table} AS SELECT ${itemsOf(0)} FROM (${emptySql(columns)})`));
     const id = randomUUID();
     await withConnection((connection) => {
       connection.loans.lendRows(id, checked);
-      return connection.run(`INSERT INTO ${table} SELECT * FROM tutti_local('${id}', '${indexes}')`);
+      return connection.run(`INSERT INTO ${table} SELECT ${itemsOf(split)} FROM tutti_local('${id}', '${indexes}')`);
     }, scope);
   };
   return {
     add(scope) {
+      const split = splitCount;
+      splitCount += 1;
       let pending: Row[] = [];
       const flush = async (): Promise<void> => {
         const rows = pending;
         pending = [];
-        if (rows.length > 0) await insert(rows, scope);
+        if (rows.length > 0) await insert(rows, split, scope);
       };
       return {
         async append(rows) {
@@ -135,7 +148,7 @@ function createRowTables(columns: Schema, withConnection: EngineHost["withConnec
         flush,
       };
     },
-    queries: () => (creating === undefined ? [] : [`SELECT * FROM ${table}`]),
+    queries: () => (creating === undefined ? [] : [query]),
     close: async () => await (creating && run(`DROP TABLE IF EXISTS ${table}`)),
   };
 }

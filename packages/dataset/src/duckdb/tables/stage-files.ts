@@ -12,6 +12,7 @@ import type { ColumnStatistics, WrittenTableFile } from "../../frame/tables/tabl
 import type { Field, Schema } from "../../plan/data-type.ts";
 import { sqlError, sqlName } from "../../plan/functions/sql-type.ts";
 import type { EngineConnection } from "../connection/engine-connection.ts";
+import { copyInOrder } from "../write/copy-in-order.ts";
 import { partitionKeysIn } from "../write/partition-keys.ts";
 import type { StoredColumn } from "./stored-columns.ts";
 
@@ -25,6 +26,8 @@ export interface FileStaging {
   readonly partitionBy: readonly string[];
   /** Part of the name of each file, by which those of a failed job are found. */
   readonly jobId: string;
+  /** True if each file must keep the order of the rows. */
+  readonly isOrdered?: boolean;
 }
 
 type Entries<Value> = readonly { readonly key: string; readonly value: Value }[];
@@ -63,12 +66,20 @@ export async function stageFiles(
   try {
     const root = path.join(local.path, "files");
     const layout = await partitionKeysIn(local.path, { names: keys, values: keyValues });
-    const [division = `FILE_SIZE_BYTES ${fileBytesMax}`] = layout.clauses;
-    const rows = await connection.copy(
-      `SELECT ${[...items, ...layout.items].join(", ")} FROM (${query})`,
-      root,
-      `FORMAT parquet, COMPRESSION snappy, RETURN_STATS true, ${division}${ids.length === 0 ? "" : `, FIELD_IDS {${ids.join(", ")}}`}`,
-    );
+    const selected = [...items, ...layout.items].join(", ");
+    const fileName = keys.length === 0 ? undefined : "part.parquet";
+    const options = [
+      "FORMAT parquet, COMPRESSION snappy, RETURN_STATS true",
+      ...(keys.length === 0 ? [`FILE_SIZE_BYTES ${fileBytesMax}`] : []),
+      ...(ids.length === 0 ? [] : [`FIELD_IDS {${ids.join(", ")}}`]),
+    ].join(", ");
+    const rows =
+      staging.isOrdered === true
+        ? await copyInOrder(
+            { query, items: selected, keys: layout.names, directory: root, fileName, options },
+            connection,
+          )
+        : await connection.copy(`SELECT ${selected} FROM (${query})`, root, [options, ...layout.clauses].join(", "));
     const written: WrittenTableFile[] = [];
     for (const [file, rowCount, bytes, , statistics] of rows as readonly CopyRow[]) {
       if (Number(rowCount) === 0) continue;

@@ -9,9 +9,10 @@ import { filesBelow, moveFiles, type FilePlace } from "../../files/publish/publi
 import { partName } from "../../files/output-directory.ts";
 import { writtenRowsMax } from "../../formats/excel/write-sheet.ts";
 import type { EngineConnection } from "../connection/engine-connection.ts";
+import { copyInOrder } from "./copy-in-order.ts";
 import { sliceColumn, type FileForm } from "./file-form.ts";
 import { numberFiles } from "./number-files.ts";
-import { partitionKeysIn } from "./partition-keys.ts";
+import { partitionKeysIn, type PartitionKeys } from "./partition-keys.ts";
 import { encodeFiles, recodeFiles } from "./recode-files.ts";
 
 /** The name under which an attempt wrote its files, and their number of rows. */
@@ -42,13 +43,21 @@ export async function copyTo(
   const target = entryName(directory, attempt);
   const copy = async (rows: string, file: string, clauses: readonly string[]): Promise<number> =>
     Number((await connection.copy(rows, file, clauses.join(", ")))[0]?.[0]);
+  const copyRows = async (file: string, keys: PartitionKeys): Promise<number> => {
+    const items = [form.columns, ...keys.items].join(", ") + slice;
+    if (form.isOrdered !== true || !(form.isPartitioned || division !== undefined))
+      return await copy(`SELECT ${items} FROM (${query})${limit}`, file, [...form.clauses, ...keys.clauses]);
+    const fileName = division?.fileBytesMax === undefined ? `part-0.${form.ending}` : undefined;
+    const options = form.clauses.join(", ");
+    const counts = await copyInOrder(
+      { query, items, keys: keys.names, directory: file, fileName, options },
+      connection,
+    );
+    return counts.reduce((sum, [count]) => sum + Number(count), 0);
+  };
   const write = async (file: string): Promise<readonly [rowCount: number, places: readonly FilePlace[]]> => {
     const keys = await partitionKeysIn(path.dirname(file), form.folders);
-    const columns = [form.columns, ...keys.items].join(", ");
-    const rowCount = await copy(`SELECT ${columns}${slice} FROM (${query})${limit}`, file, [
-      ...form.clauses,
-      ...keys.clauses,
-    ]);
+    const rowCount = await copyRows(file, keys);
     if (form.isPartitioned && rowCount === 0) return [0, []];
     if (division !== undefined && rowCount === 0) {
       await localFiles.remove(file);

@@ -27,6 +27,8 @@ export interface FileForm {
   readonly isPartitioned: boolean;
   /** True if the number of files is set, so that one task must write them all. */
   readonly hasOneWriter: boolean;
+  /** True if the rows must keep their order even if they are divided among files. */
+  readonly isOrdered?: boolean;
   /** undefined: a task writes one file, or one for each folder. */
   readonly division: Division | undefined;
   /** undefined: the files stay as the engine wrote them. */

@@ -7,6 +7,8 @@ const column = "tutti_hash";
 export interface PartitionKeys {
   /** More items for the select list. */
   readonly items: readonly string[];
+  /** The names of all items that name folders. */
+  readonly names: readonly string[];
   /** Options of COPY. */
   readonly clauses: readonly string[];
   /** The number of folders above those of the partitions. */
@@ -26,9 +28,11 @@ export async function partitionKeysIn(
     path.basename(directory).replaceAll(/[a-z]/g, (char) => char.toUpperCase()),
   );
   const isHashed = values.length > 0 && (await localFiles.look(other)) !== undefined;
+  const all = isHashed ? [column, ...names] : names;
   return {
+    names: all,
     items: isHashed ? [`hash(${values.join(", ")}) AS ${column}`] : [],
-    clauses: names.length === 0 ? [] : [`PARTITION_BY (${(isHashed ? [column, ...names] : names).join(", ")})`],
+    clauses: names.length === 0 ? [] : [`PARTITION_BY (${all.join(", ")})`],
     depth: Number(isHashed),
   };
 }

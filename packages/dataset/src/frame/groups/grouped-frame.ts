@@ -46,7 +46,7 @@ export interface GroupedFrame<S extends Shape, K> {
   ): DataFrame<R>;
   /**
    * The aggregates once for each value that a column has, in a column of its name, in order. A query for the values runs before the
-   * first action. The compiler does not know the names of the columns.
+   * first action. The compiler does not know the names of the columns. Random values that decide them are the same in every action.
    */
   pivot(name: keyof S & string): OpenPivotedFrame<S>;
   /** The same for these values. */

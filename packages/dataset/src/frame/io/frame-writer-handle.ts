@@ -214,7 +214,7 @@ async function writeTable(
   const view = isInsert && session.host.isOnSpark !== true ? viewNamed(session, [table]) : undefined;
   if (view !== undefined) throw isNoTable(view);
   return await session.queries.run({ name: isInsert ? "insertInto" : "saveAsTable", plan, options }, async (query) => {
-    const resolved = await session.resolve(plan, query.scope);
+    const resolved = await session.resolve(plan, query.scope, { action: query });
     // Rows are added to a table that exists, unless the caller says otherwise.
     const mode = isInsert && state.mode === "errorIfExists" ? "append" : state.mode;
     const target = {
@@ -278,7 +278,7 @@ async function writeFrame(
     options;
   return await session.queries.run({ name: `write.${format}`, plan, options }, async (query) => {
     const { signal } = query;
-    const resolved = await session.resolve(plan, query.scope);
+    const resolved = await session.resolve(plan, query.scope, { action: query });
     const partitionBy = partitionNames(resolved, state);
     checkWrittenColumns(resolved, format, partitionBy);
     warnOfNullValue(

@@ -17,6 +17,7 @@ const narrowKinds: ReadonlySet<PlanNode["kind"]> = new Set([
   "kept",
   "conform",
   "sample",
+  "fixed",
   "unpivot",
   "fillGaps",
   "dropGaps",

@@ -6,6 +6,7 @@ import type { Schema } from "../../plan/data-type.ts";
 import type { Expression } from "../../plan/expression.ts";
 import type { FileFormat, RowLayout, ScanNode } from "../../plan/plan-node.ts";
 import type { ResolvedPlan, TextFlow, TextPlan, Resolved } from "../../plan/resolved-plan.ts";
+import type { TextFacts } from "../../plan/text-facts.ts";
 import type { FrameJob } from "../../rdd/frame-sink.ts";
 import type { FrameSplit } from "../../rdd/frame-split.ts";
 import type { AsyncStep } from "../computed/map-async.ts";
@@ -69,6 +70,8 @@ export interface QueryRun {
   readonly keptRowCount?: (attachment: string) => number | undefined;
   /** Rows from JavaScript that the plan reads, by the ids of their attachments. */
   readonly local: ReadonlyMap<string, LocalRows>;
+  /** True if the rows of the result need a defined order. */
+  readonly isOrdered?: boolean | undefined;
 }
 
 /** Returns the options for the transfers of a query. Stores and Spark's server need only its signal. */
@@ -212,6 +215,7 @@ interface DescribedSinks {
 }
 
 export interface EngineDialect {
+  readonly factsOf: (text: TextPlan, scope: QueryScope) => Promise<TextFacts>;
   /** Returns the parts of a text as the engine must run them. */
   readonly partsOf: (text: TextPlan, scope: QueryScope) => Promise<readonly string[]>;
   /** Describes the constructs of a text that have another meaning in Spark SQL. `written` is the text as the user wrote it. */

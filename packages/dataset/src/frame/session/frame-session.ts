@@ -6,10 +6,12 @@ import type { Attachment, PlanNode } from "../../plan/plan-node.ts";
 import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { ActiveStreams } from "./active-streams.ts";
 import { AttachedRows, type ComputeRows } from "./attached-rows.ts";
+import { FrameCaches } from "./frame-caches.ts";
 import type { EngineUsage, FrameEngine, LocalRows, QueryRun } from "./frame-engine.ts";
 import type { FrameHost } from "./frame-host.ts";
 import { KeptResults } from "./kept-results.ts";
 import { createPlanAnalysis, type PlanAnalysis } from "./plan-analysis.ts";
+import { QueryPlanner } from "./query-planner.ts";
 import { RunningQueries } from "./running-queries.ts";
 import type { RunningQuery } from "./running-query.ts";
 import { walkPlan } from "../../plan/walk-plan.ts";
@@ -25,6 +27,8 @@ export interface PreparedQuery {
 export interface FrameSession extends PlanAnalysis {
   readonly host: FrameHost;
   readonly queries: RunningQueries;
+  readonly caches: FrameCaches;
+  readonly planner: QueryPlanner;
   readonly streams: ActiveStreams;
   /** Stores a buffer or a stream, and returns the paths of a scan for it. */
   readonly spool: Spools["add"];
@@ -51,10 +55,16 @@ export interface FrameSession extends PlanAnalysis {
 export function createFrameSession(host: FrameHost): FrameSession {
   const spools = createSpools();
   const rows = new AttachedRows();
-  const kept = new KeptResults(host, rows);
+  const caches = new FrameCaches({
+    has: (attachment) => kept.has(attachment),
+    release: (attachment) => kept.release([attachment]),
+  });
+  const planner = new QueryPlanner(host, caches);
+  const kept: KeptResults = new KeptResults(host, rows, planner);
   const queries = new RunningQueries(host, (query) => host.sql.commands.turnOf(query));
   const analysis = createPlanAnalysis(host, {
     spools,
+    planner,
     withRows: (given, scope, use) => kept.use(given, scope, (plan) => use(plan, { scope, local: rows.allOf(plan) })),
   });
   const keptRowCount = (attachment: string): number | undefined => kept.rowCountOf(attachment);
@@ -63,6 +73,8 @@ export function createFrameSession(host: FrameHost): FrameSession {
     ...analysis,
     host,
     queries,
+    caches,
+    planner,
     streams: new ActiveStreams(host.observer),
     spool(content, options) {
       host.checkOpen();

@@ -2,11 +2,11 @@ import { createMutex, warnOnce } from "@tutti/stdx";
 import type { QueryScope } from "../../base/query-scope.ts";
 import { callWith } from "../../plan/analyze/resolve-call.ts";
 import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
-import { optimize } from "../../plan/rules/optimize.ts";
 import { createGrouping } from "../../plan/sql/grouping.ts";
 import { foldPlan, mapPlan, walkPlan } from "../../plan/walk-plan.ts";
 import type { AttachedRows } from "./attached-rows.ts";
 import type { FrameHost } from "./frame-host.ts";
+import type { QueryPlanner } from "./query-planner.ts";
 import { computeRecursions, isRecursion, type LevelStore } from "./recursive-queries.ts";
 import { SharedWork } from "./shared-work.ts";
 import type { TableReads } from "../../base/table-reads.ts";
@@ -35,19 +35,25 @@ export interface KeptReader {
 export class KeptResults {
   readonly #host: FrameHost;
   readonly #rows: AttachedRows;
+  readonly #planner: QueryPlanner;
   /** By attachment, without the released ones. */
   readonly #current: Map<string, KeptResult> = new Map();
   /** By id, until they are dropped. */
   readonly #all: Map<string, KeptResult> = new Map();
   readonly #drops = createMutex();
 
-  constructor(host: FrameHost, rows: AttachedRows) {
+  constructor(host: FrameHost, rows: AttachedRows, planner: QueryPlanner) {
+    this.#planner = planner;
     this.#host = host;
     this.#rows = rows;
   }
 
   get count(): number {
     return [...this.#all.values()].filter(({ work }) => work.done !== undefined).length;
+  }
+
+  has(attachment: string): boolean {
+    return this.#current.has(attachment);
   }
 
   rowCountOf(attachment: string): number | undefined {
@@ -59,6 +65,7 @@ export class KeptResults {
     const { scope, ended, unpersisted } = reader;
     const nodes: KeptPlan[] = [];
     walkPlan(plan, (node) => void (node.kind === "kept" && nodes.push(node)));
+    this.#holdTemporary(nodes, reader);
     if (nodes.some(isRecursion))
       return await this.compute(await computeRecursions(plan, this.#storeOf(reader)), reader);
     await this.#rows.compute(plan, scope);
@@ -107,6 +114,21 @@ export class KeptResults {
     await this.#drop([...this.#all.values()]);
   }
 
+  /** Keeps temporary results until the end of their outermost reader, because the queries of several others may read them. */
+  #holdTemporary(nodes: readonly KeptPlan[], { ended }: KeptReader): void {
+    const found = new Set(nodes);
+    const added: string[] = [];
+    for (const node of found) {
+      if (this.#current.has(node.attachment) || (node.isTemporary !== true && node.recursion === undefined)) continue;
+      walkPlan(node.input, (inner) => void (inner.kind === "kept" && found.add(inner)));
+      if (node.isTemporary !== true) continue;
+      this.#current.set(node.attachment, this.#add(node));
+      added.push(node.attachment);
+    }
+    // `close` tries again what cannot be released here.
+    if (added.length > 0) ended.then(() => this.release(added)).catch(() => undefined);
+  }
+
   #storeOf({ scope, ended }: KeptReader): LevelStore {
     const all: string[] = [];
     ended.then(() => this.release(all)).catch(() => undefined);
@@ -146,7 +168,7 @@ export class KeptResults {
       const engine = await this.#host.engine();
       const keep = (plan: ResolvedPlan): Promise<number | undefined> =>
         engine.keep(plan, id, { scope, local: this.#rows.allOf(plan) });
-      const rowCount = await this.use(optimize(pending as ResolvedPlan), scope, keep);
+      const rowCount = await this.use(await this.#planner.planKept(pending as ResolvedPlan, scope), scope, keep);
       pending = undefined;
       return { rowCount, reads };
     });

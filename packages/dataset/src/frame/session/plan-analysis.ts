@@ -18,7 +18,6 @@ import type { LiteralValue } from "../../plan/expression.ts";
 import { leavesOf } from "../../plan/leaves.ts";
 import type { PlanNode, PlanShape } from "../../plan/plan-node.ts";
 import type { ResolvedPlan, TextPlan } from "../../plan/resolved-plan.ts";
-import { optimize } from "../../plan/rules/optimize.ts";
 import { walkPlan } from "../../plan/walk-plan.ts";
 import { withPivotLists } from "../groups/pivot-lists.ts";
 import { pivotValuesPlan, readPivotValues } from "../groups/pivot-values.ts";
@@ -31,6 +30,7 @@ import { loadDeferred } from "./deferred-plan.ts";
 import type { FrameEngine, QueryRun } from "./frame-engine.ts";
 import type { RowsInMemory } from "../../values/rows-in-memory.ts";
 import type { FrameHost } from "./frame-host.ts";
+import type { PlanOptions, QueryPlanner } from "./query-planner.ts";
 import { readsStream } from "./stream-batches.ts";
 import { UsedStrings } from "../io/used-strings.ts";
 import { isShortQuery } from "./short-query.ts";
@@ -40,7 +40,7 @@ export interface PlanAnalysis {
   /** Creates a frozen plan node. Checks it immediately if all its columns are known, or else adds the position of the caller. */
   readonly node: (shape: PlanShape) => PlanNode;
   /** Looks up the files of a plan, and returns the analyzed and optimized plan. */
-  readonly resolve: (plan: PlanNode, scope: QueryScope) => Promise<ResolvedPlan>;
+  readonly resolve: (plan: PlanNode, scope: QueryScope, options?: PlanOptions) => Promise<ResolvedPlan>;
   readonly analyze: (plan: PlanNode, scope: QueryScope) => Promise<ResolvedPlan>;
   /** Warns of the columns that an analyzed plan uses as strings, although they look like numbers or dates. `resolve` does that, too. */
   readonly warnOfStrings: (analyzed: ResolvedPlan) => void;
@@ -50,6 +50,7 @@ export interface PlanAnalysis {
 
 interface AnalysisParts {
   readonly spools: Spools;
+  readonly planner: QueryPlanner;
   /** Computes the kept results and deferred rows of a plan, and holds them while `use` runs. */
   readonly withRows: <T>(
     plan: ResolvedPlan,
@@ -68,7 +69,7 @@ function columnsIn(plan: ResolvedPlan): ReadonlyMap<string, RowsInMemory> {
   return found;
 }
 
-export function createPlanAnalysis(host: FrameHost, { spools, withRows }: AnalysisParts): PlanAnalysis {
+export function createPlanAnalysis(host: FrameHost, { spools, planner, withRows }: AnalysisParts): PlanAnalysis {
   const schemas = new WeakMap<PlanNode, Schema>();
   const sqlParts = new WeakMap<PlanNode, readonly string[]>();
   const pivotValues = new WeakMap<PlanNode, readonly LiteralValue[]>();
@@ -99,8 +100,8 @@ export function createPlanAnalysis(host: FrameHost, { spools, withRows }: Analys
     }
   };
 
-  const pivotValuesIn = (query: PlanNode, scope: QueryScope): Promise<readonly LiteralValue[]> =>
-    withRows(optimize(analyzePlan(query, environment)), scope, async (plan, run) =>
+  const pivotValuesIn = async (query: PlanNode, scope: QueryScope): Promise<readonly LiteralValue[]> =>
+    await withRows(await planner.plan(analyzePlan(query, environment), scope), scope, async (plan, run) =>
       readPivotValues((await host.engine()).run(plan, run)),
     );
 
@@ -166,7 +167,9 @@ export function createPlanAnalysis(host: FrameHost, { spools, withRows }: Analys
       sqlParts.set(leaf, parts);
       const schema =
         engine.catalog?.needsRows(text) === true && !readsStream(leaf)
-          ? await withRows(optimize({ ...text, parts }), scope, (plan, run) => engine.schemaOf(plan as TextPlan, run))
+          ? await withRows(await planner.plan({ ...text, parts }, scope), scope, (plan, run) =>
+              engine.schemaOf(plan as TextPlan, run),
+            )
           : await engine.schemaOf({ ...text, parts }, { scope, local: columnsIn(text) });
       if (readAsSpark !== undefined)
         (await engine.dialect?.sparkDifferencesOf(text, leaf.parts.join(" "), scope))?.forEach(warnOfDialect);
@@ -202,11 +205,11 @@ export function createPlanAnalysis(host: FrameHost, { spools, withRows }: Analys
       for (const leaf of inferred) if (leaf.kind === "scan") engine?.embedded?.forgetFiles(leaf);
       return analyzed;
     },
-    resolve: async (plan, scope) => {
+    resolve: async (plan, scope, options) => {
       try {
         const analyzed = await analyze(plan, scope, []);
         strings.warn(analyzed);
-        return optimize(analyzed);
+        return await planner.plan(analyzed, scope, options);
       } catch (thrown) {
         throw isStackOverflow(thrown) ? frameTooDeep(thrown) : thrown;
       }

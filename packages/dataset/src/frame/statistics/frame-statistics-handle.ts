@@ -1,6 +1,7 @@
 import { checkFraction, checkSeed } from "../../base/check-argument.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { shorten } from "../../base/shorten.ts";
+import type { Expression } from "../../plan/expression.ts";
 import { createColumn, toExpression } from "../columns/column-handle.ts";
 import type { Column } from "../columns/column.ts";
 import type { QueryOptions } from "../data-frame.ts";
@@ -32,8 +33,8 @@ const named = (name: string): Column<never> => createColumn({ kind: "column", pa
 /** Maximum number of columns of a crosstab. */
 const crosstabColumnsMax = 10_000;
 
-/** Implements `frame.stat`. */
-export function createFrameStatistics(frame: unknown): unknown {
+/** Implements `frame.stat`. `withFixed` returns the frame with the same random values of a column in every action. */
+export function createFrameStatistics(frame: unknown, withFixed: (column: Expression) => unknown): unknown {
   const measured = frame as FrameToMeasure;
   const one = async (column: Column<never>, options: QueryOptions | undefined): Promise<unknown> =>
     (await measured.agg(() => ({ value: column })).first(options))?.["value"] ?? null;
@@ -56,7 +57,8 @@ export function createFrameStatistics(frame: unknown): unknown {
         .filter((value): value is number => value !== null && value !== undefined);
     },
     async crosstab(a: string, b: string, options?: QueryOptions): Promise<unknown> {
-      const rows = await measured.select(b).distinct().orderBy(b).collect(checkQueryOptions("crosstab", options));
+      const fixed = withFixed(toExpression(named(b))) as FrameToMeasure;
+      const rows = await fixed.select(b).distinct().orderBy(b).collect(checkQueryOptions("crosstab", options));
       const values = rows.map((row) => row[b]).filter((value) => value !== null);
       if (values.length > crosstabColumnsMax) {
         throw new DatasetError(
@@ -66,7 +68,7 @@ export function createFrameStatistics(frame: unknown): unknown {
       }
       const key = call("coalesce", named(a).cast({ dataType: { kind: "string" } } as never), "null").as(`${a}_${b}`);
       const counted = call("coalesce", call("count"), 0n);
-      return measured
+      return fixed
         .groupBy(key)
         .pivot(b, values)
         .agg(() => ({ count: counted }));

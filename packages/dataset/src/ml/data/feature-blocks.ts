@@ -42,6 +42,8 @@ export interface BlockColumns {
   readonly isSparse?: boolean;
   /** True if NULL and NaN in features become NaN. Default: they are errors. */
   readonly allowsMissing?: boolean;
+  /** True if `use` draws rows by their positions, so that they need a defined order. */
+  readonly isOrdered?: boolean;
   /** True if `use` reads the blocks several times, so that the executor keeps them. A function decides by the number of features. */
   readonly isKept?: boolean | ((featureCount: number) => boolean);
 }
@@ -55,7 +57,15 @@ export async function withBlocks<R>(
   { signal }: FitOptions,
   use: (blocks: FeatureBlocks) => Promise<R>,
 ): Promise<R> {
-  const { operation, features = [], numbers = [], weight, allowsMissing = false, isKept = false } = columns;
+  const {
+    operation,
+    features = [],
+    numbers = [],
+    weight,
+    allowsMissing = false,
+    isKept = false,
+    isOrdered = false,
+  } = columns;
   const frame = columns.frame as DataFrame;
   const others = weight === undefined ? numbers : [...numbers, weight];
   const inputs = [...anyFeatures(features), ...featureInputs({ features: others })];
@@ -69,8 +79,8 @@ export async function withBlocks<R>(
   const layout = { shapes, label: numbers.at(-1), weight, isSparse, allowsMissing };
   const rdd =
     isSparse || hasVectors || hasKernels || weight !== undefined
-      ? await readThroughSteps(checked, { layout, signal })
-      : await readNumbers(frame, names, signal);
+      ? await readThroughSteps(checked, { layout, signal, isOrdered })
+      : await readNumbers(frame, names, { signal, isOrdered });
   const read = blocksOf(rdd, signal);
   const kept = (typeof isKept === "boolean" ? isKept : isKept(widthOf(list))) ? read.keep() : undefined;
   const { host } = sessionOf(frame);

@@ -15,12 +15,21 @@ import { inputColumn } from "../steps/input-rules.ts";
 import { numberColumn } from "./feature-columns.ts";
 import { mlTools } from "./task-tools.ts";
 
-type Signal = FitOptions["signal"];
+interface ReadOptions {
+  readonly signal: FitOptions["signal"];
+  /** True if each row must have the same place in every run. */
+  readonly isOrdered?: boolean;
+}
+
 type Open = () => PartitionOperator;
 
 /** Reads columns of numbers that the engine computes, as dense blocks. */
-export async function readNumbers(frame: DataFrame, names: readonly string[], signal: Signal): Promise<Rdd<unknown>> {
-  return await readBatches(frame, names.map(numberColumn), { open: openBlocks(names), signal });
+export async function readNumbers(
+  frame: DataFrame,
+  names: readonly string[],
+  options: ReadOptions,
+): Promise<Rdd<unknown>> {
+  return await readBatches(frame, names.map(numberColumn), { open: openBlocks(names), ...options });
 }
 
 /**
@@ -29,11 +38,11 @@ export async function readNumbers(frame: DataFrame, names: readonly string[], si
  */
 export async function readThroughSteps(
   { base, steps, inputs }: CheckedColumns,
-  { layout, signal }: { readonly layout?: RowLayout; readonly signal: Signal },
+  { layout, ...options }: ReadOptions & { readonly layout?: RowLayout },
 ): Promise<Rdd<unknown>> {
   const { program } = planSteps(steps, inputs);
   const columns = program.inputs.map(inputColumn);
-  return await readBatches(base, columns, { open: openRows(new Uint8Array(serialize(program)), layout), signal });
+  return await readBatches(base, columns, { open: openRows(new Uint8Array(serialize(program)), layout), ...options });
 }
 
 function openBlocks(names: readonly string[]): Open {
@@ -49,15 +58,15 @@ function openRows(program: Uint8Array, layout: RowLayout | undefined): Open {
 async function readBatches(
   frame: DataFrame,
   columns: readonly Column<unknown>[],
-  { open, signal }: { readonly open: Open; readonly signal: Signal },
+  { open, signal, ...order }: ReadOptions & { readonly open: Open },
 ): Promise<Rdd<unknown>> {
   const selected = frame.select(...columns.map((column, index) => column.as(`c${index}`)));
-  const splits = await (selected as unknown as FrameActions).split(QueryScope.ofCaller(signal));
+  const splits = await (selected as unknown as FrameActions).split(QueryScope.ofCaller(signal), order);
   const { host } = sessionOf(frame);
   // Rows that workers keep can be lost. The function also keeps the frame, and so its stored rows, alive.
   const isOnWorkers = splits.some((split) => "keptAs" in split);
   const reopen = async (own: QueryScope): Promise<typeof splits> =>
-    isOnWorkers ? await (selected as unknown as FrameActions).split(own) : splits;
+    isOnWorkers ? await (selected as unknown as FrameActions).split(own, order) : splits;
   const batches = host.createRdd({ kind: "frame", as: "columns", open: reopen, persisted: {} });
   const blocks = (batches as unknown as TransformationsHandle).operate(open) as unknown as Rdd<unknown>;
   return splits.length < host.slotCount() ? blocks.repartition(host.slotCount()) : blocks;

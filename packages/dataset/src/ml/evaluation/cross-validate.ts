@@ -8,7 +8,7 @@ import { shorten } from "../../base/shorten.ts";
 import type { OptionChecker } from "../../base/option-checker.ts";
 import type { AddedBy, Estimator, FitOptions, HasColumns, WithColumns } from "../stage.ts";
 import { checkColumnNames } from "../data/feature-columns.ts";
-import { splitStrata } from "./split-rows.ts";
+import { splitStrata, withFixedRows } from "./split-rows.ts";
 import { mlOptionChecker } from "../ml-options.ts";
 
 /** Options of {@link crossValidate}. */
@@ -73,12 +73,13 @@ export async function crossValidate<S extends Shape, N, M>(
     );
   checkFunction("crossValidate", evaluate, { mayBeAsync: true });
   checkSeed("crossValidate", seed);
+  const rows = withFixedRows<S>(frame, stratify);
   const sums = new Array<number>(candidates.length).fill(0);
   for (let fold = 0; fold < foldCount; fold += 1) {
     const { train, test } =
       stratify === undefined
-        ? splitFold(frame, { fold, foldCount, seed })
-        : splitStrata(frame, { stratify, seed, range: [fold / foldCount, (fold + 1) / foldCount] });
+        ? splitFold(rows, { fold, foldCount, seed })
+        : splitStrata(rows, { stratify, seed, range: [fold / foldCount, (fold + 1) / foldCount] });
     for (const [index, candidate] of candidates.entries()) {
       const model: unknown = await (candidate as Estimator<N, M>).fit(train as never, fitOptions);
       const { transform } = model as { readonly transform: (frame: unknown) => unknown };

@@ -1,5 +1,9 @@
+import { toExpression } from "../../frame/columns/column-handle.ts";
 import type { Shape } from "../../frame/columns/column-types.ts";
+import { createFrame, sessionOf } from "../../frame/data-frame-handle.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
+import { inputOfSplit } from "../../frame/fixed-plan.ts";
+import { planOf } from "../../frame/frame-plan.ts";
 import { count } from "../../frame/functions/aggregate-functions.ts";
 import { col } from "../../frame/functions/core-functions.ts";
 import { rowNumber } from "../../frame/functions/group-functions.ts";
@@ -19,6 +23,17 @@ export interface Strata {
   readonly seed: number;
   /** The test rows are this range of each class, in a random order. Shares from 0 to 1. */
   readonly range: readonly [from: number, to: number];
+}
+
+/** Fixes the random values that order or select the rows of a frame, or decide their classes. */
+export function withFixedRows<S extends Shape>(frame: DataFrame<S>, stratify: string | undefined): DataFrame<S> {
+  const session = sessionOf(frame as unknown as DataFrame);
+  const plan = inputOfSplit(
+    session,
+    planOf("split", frame),
+    stratify === undefined ? undefined : toExpression(col(stratify)),
+  );
+  return createFrame(session, plan) as unknown as DataFrame<S>;
 }
 
 /** Splits the rows of each class in the same proportion, to the nearest row. */

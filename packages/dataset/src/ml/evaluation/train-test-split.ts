@@ -6,7 +6,7 @@ import { shorten } from "../../base/shorten.ts";
 import type { OptionChecker } from "../../base/option-checker.ts";
 import { checkSeed } from "../../base/check-argument.ts";
 import { checkColumnNames } from "../data/feature-columns.ts";
-import { splitStrata } from "./split-rows.ts";
+import { splitStrata, withFixedRows } from "./split-rows.ts";
 import { mlOptionChecker } from "../ml-options.ts";
 
 /** Options of {@link trainTestSplit}. */
@@ -40,7 +40,7 @@ export function trainTestSplit<S extends Shape>(frame: DataFrame<S>, options?: S
   if (stratify !== undefined) {
     checkColumnNames("trainTestSplit", { stratify });
     checkSeed("trainTestSplit", seed);
-    return splitStrata(frame, { stratify, seed, range: [0, testShare] });
+    return splitStrata(withFixedRows(frame, stratify), { stratify, seed, range: [0, testShare] });
   }
   const [train, test] = frame.randomSplit([1 - testShare, testShare], seed) as [DataFrame<S>, DataFrame<S>];
   return { train, test };

@@ -79,16 +79,20 @@ export function als<const U extends string, const I extends string, const R exte
       const users = await readIds(frame, user, fitOptions);
       const items = await readIds(frame, item, fitOptions);
       const read = { frame: numberRatings(frame, { user, item, rating }), numbers: ["user", "item", "rating"] };
-      return await withBlocks({ operation: "als", ...read, isKept: true }, fitOptions, async (blocks) => {
-        const counts = { userCount: users.length, itemCount: items.length };
-        const found = await findFactors(blocks, { ...counts, rank, rounds, ridge, alpha, seed });
-        const before = found.costs.at(-2) ?? Infinity;
-        const last = found.costs.at(-1) ?? 0;
-        const hasConverged = before - last <= settledShare * last;
-        if (!hasConverged)
-          sessionOf(frame).host.warnings.around(() => warnUnconverged("als", rounds, "raise rounds or ridge"));
-        return modelOf({ users, items, ...found, hasConverged });
-      });
+      return await withBlocks(
+        { operation: "als", ...read, isKept: true, isOrdered: true },
+        fitOptions,
+        async (blocks) => {
+          const counts = { userCount: users.length, itemCount: items.length };
+          const found = await findFactors(blocks, { ...counts, rank, rounds, ridge, alpha, seed });
+          const before = found.costs.at(-2) ?? Infinity;
+          const last = found.costs.at(-1) ?? 0;
+          const hasConverged = before - last <= settledShare * last;
+          if (!hasConverged)
+            sessionOf(frame).host.warnings.around(() => warnUnconverged("als", rounds, "raise rounds or ridge"));
+          return modelOf({ users, items, ...found, hasConverged });
+        },
+      );
     },
     load(data: unknown): AlsModel<U, I> {
       const given = checkModelData(data, { kind, user, item });

@@ -85,16 +85,20 @@ export function bisectingKMeans<const F extends string>(
     createModel(operation, { kind, ...list, ...fitted }, () => [splittingStep(list, fitted.splits)]);
   const estimator = {
     fit: async (frame: unknown, given?: FitOptions): Promise<BisectingKMeansModel<F>> =>
-      await withBlocks({ operation, frame, features, isKept: true }, checkFitOptions("fit", given), async (blocks) => {
-        const found = await bisectClusters(blocks, { clusterCount, seed, rounds, tolerance, splitRowsMin });
-        if (!found.hasConverged) warnUnconverged(operation, rounds, "raise rounds or tolerance");
-        if (found.centers.length < clusterCount)
-          warnOnce(
-            "TUTTI_IGNORED_OPTION",
-            `${operation} found ${found.centers.length} of ${clusterCount} clusters, because each has only equal rows or fewer than splitRowsMin; reduce clusterCount or splitRowsMin`,
-          );
-        return modelOf(blocks.list, found);
-      }),
+      await withBlocks(
+        { operation, frame, features, isKept: true, isOrdered: true },
+        checkFitOptions("fit", given),
+        async (blocks) => {
+          const found = await bisectClusters(blocks, { clusterCount, seed, rounds, tolerance, splitRowsMin });
+          if (!found.hasConverged) warnUnconverged(operation, rounds, "raise rounds or tolerance");
+          if (found.centers.length < clusterCount)
+            warnOnce(
+              "TUTTI_IGNORED_OPTION",
+              `${operation} found ${found.centers.length} of ${clusterCount} clusters, because each has only equal rows or fewer than splitRowsMin; reduce clusterCount or splitRowsMin`,
+            );
+          return modelOf(blocks.list, found);
+        },
+      ),
     load(data: unknown): BisectingKMeansModel<F> {
       const list = featuresOf(data, { kind, features });
       const { splits } = data as Fitted;

@@ -96,14 +96,20 @@ export function kMeans<const F extends string>(
   const estimator = {
     async fit(frame: unknown, given?: FitOptions): Promise<KMeansModel<F>> {
       const fitOptions = checkFitOptions("fit", given);
-      return await withBlocks({ operation: "kMeans", frame, features, isKept: true }, fitOptions, async (blocks) => {
-        const start = await chooseCenters(blocks, { clusterCount, seed });
-        const { centers, costs, hasConverged } = await moveCenters(blocks, start, { rounds, tolerance });
-        if (!hasConverged) warnUnconverged("kMeans", rounds, "raise rounds or tolerance");
-        const width = blocks.names.length;
-        const lists = Array.from({ length: clusterCount }, (_, i) => [...centers.subarray(i * width, (i + 1) * width)]);
-        return modelOf(blocks.list, { centers: lists, costs, hasConverged });
-      });
+      return await withBlocks(
+        { operation: "kMeans", frame, features, isKept: true, isOrdered: true },
+        fitOptions,
+        async (blocks) => {
+          const start = await chooseCenters(blocks, { clusterCount, seed });
+          const { centers, costs, hasConverged } = await moveCenters(blocks, start, { rounds, tolerance });
+          if (!hasConverged) warnUnconverged("kMeans", rounds, "raise rounds or tolerance");
+          const width = blocks.names.length;
+          const lists = Array.from({ length: clusterCount }, (_, i) => [
+            ...centers.subarray(i * width, (i + 1) * width),
+          ]);
+          return modelOf(blocks.list, { centers: lists, costs, hasConverged });
+        },
+      );
     },
     load(data: unknown): KMeansModel<F> {
       const list = featuresOf(data, { kind, features });

@@ -35,7 +35,8 @@ function chainOf(frame: DataFrame): StepChain {
   if (known !== undefined) return known;
   const session = sessionOf(frame);
   // These operators choose rows without reading a column, so that they can come before the steps.
-  const inner = plan.kind === "sample" || plan.kind === "limit" ? chainOf(createFrame(session, plan.input)) : undefined;
+  const isMovable = plan.kind === "sample" || plan.kind === "limit" || (plan.kind === "fixed" && plan.by === undefined);
+  const inner = isMovable ? chainOf(createFrame(session, plan.input)) : undefined;
   if (inner === undefined || inner.steps.length === 0) return { base: frame, steps: [] };
   const moved = session.node({ ...plan, input: planOf("transform", inner.base) } as PlanNode);
   return { base: createFrame(session, moved), steps: inner.steps };

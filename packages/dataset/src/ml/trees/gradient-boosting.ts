@@ -117,7 +117,7 @@ function createBoosting<E>(operation: string, options: AnyOptions, isClassifier:
   const estimator = {
     async fit(frame: unknown, given?: FitOptions): Promise<unknown> {
       const columns = { operation, frame, features, numbers: [label], weight, isKept: true };
-      return await withBlocks(columns, checkFitOptions("fit", given), async (read) => {
+      return await withBlocks({ ...columns, isOrdered: true }, checkFitOptions("fit", given), async (read) => {
         const blocks = isClassifier ? await weighClasses(read, options) : { ...read, classes: [], totals: [] };
         return modelOf(blocks.list, {
           ...(isClassifier && { classes: blocks.classes }),

@@ -91,7 +91,7 @@ export function createTreeEstimator<E>({ operation, kind, options, forest }: Tre
   const estimator = {
     async fit(frame: unknown, given?: FitOptions): Promise<unknown> {
       const columns = { operation, frame, features, numbers: [label], weight, isKept: true };
-      return await withBlocks(columns, checkFitOptions("fit", given), async (read) => {
+      return await withBlocks({ ...columns, isOrdered: true }, checkFitOptions("fit", given), async (read) => {
         const blocks = isClassifier ? await weighClasses(read, options) : { ...read, classes: [] };
         const { classes } = blocks;
         return modelOf(blocks.list, {

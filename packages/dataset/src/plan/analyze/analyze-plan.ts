@@ -3,10 +3,14 @@ import { DatasetError } from "../../base/dataset-error.ts";
 import { isVariant, longType, someType, typeText, type Schema } from "../data-type.ts";
 import type { LiteralValue } from "../expression.ts";
 import { functionOf } from "../functions/registry.ts";
+import { columnsIn } from "../input-columns.ts";
 import { hasPosition } from "../parse/sql-error.ts";
+import { isEscaping } from "../physical/correlation.ts";
 import { isNumbered } from "../physical/other-rows.ts";
 import type { AggregateNode, PlanNode, ScanNode } from "../plan-node.ts";
+import { hasTrait } from "../plan-traits.ts";
 import type { Resolved, ResolvedPlan } from "../resolved-plan.ts";
+import { narrowed } from "../rewrites/nodes.ts";
 import { bindStatement, bindSubquery, bindValue } from "../sql/bind-query.ts";
 import { someExpression } from "../walk-expression.ts";
 import { selectedByText, withAlias, withOrigins } from "./aliases.ts";
@@ -98,8 +102,11 @@ function inputsOf(plan: PlanNode): PlanNode[] {
 function analyzeOne(plan: PlanNode, environment: AnalyzerEnvironment, outer: Scope | undefined): ResolvedPlan {
   try {
     const resolved = analyzeNode(plan, analysisOf(environment, outer), environment);
-    if (outer === undefined) environment.known.set(plan, resolved);
-    return resolved;
+    // A subquery must have the same nodes as other uses of its frame, or they could not share random values.
+    if (outer !== undefined && (!hasTrait(resolved, "draws") || isEscaping(resolved))) return resolved;
+    const first = environment.known.get(plan) ?? resolved;
+    environment.known.set(plan, first);
+    return first;
   } catch (thrown) {
     throw located(thrown, plan);
   }
@@ -181,6 +188,8 @@ function analyzeNode(plan: PlanNode, analysis: PlanAnalysis, environment: Analyz
       return distinctOf(plan, analyze(plan.input));
     case "sample":
       return sampleOf(plan, analyze(plan.input));
+    case "fixed":
+      return fixedOf(plan, analysis);
     case "join":
       return analyzeJoin(plan, analysis);
     case "setOperation":
@@ -239,6 +248,14 @@ function distinctOf(
 
 function sampleOf({ from, to, seed }: Extract<PlanNode, { kind: "sample" }>, input: ResolvedPlan): ResolvedPlan {
   return { kind: "sample", input, from, to, seed, schema: input.schema };
+}
+
+function fixedOf(plan: Extract<PlanNode, { kind: "fixed" }>, { analyze, contextOf }: PlanAnalysis): ResolvedPlan {
+  const input = analyze(plan.input);
+  if (!hasTrait(input, "draws")) return input;
+  const { attachment, by } = plan;
+  const [column] = by === undefined ? [] : columnsIn([analyzeExpression(by, contextOf(input.schema))]);
+  return { ...narrowed(input, input.schema), fixes: { attachment, column } };
 }
 
 function localOf({ attachment, schema }: Extract<PlanNode, { kind: "local" }>): ResolvedPlan {

@@ -226,6 +226,17 @@ export const aggregates: readonly FunctionEntry[] = [
     ],
     { aliases: ["string_agg"], clause: "WITHIN GROUP", rewrite: orderedList },
   ),
+  // The second argument of these two is the position of the row.
+  aggregate("ordered_collect_list", ["any long", ([arg]) => arrayOf(arg?.type ?? stringType, false), collect(false)], {
+    nulls: "never",
+    visibility: "internal",
+    yieldsToUser: true,
+  }),
+  aggregate(
+    "ordered_listagg",
+    ["string long string?", stringType, "string_agg($1, coalesce($3, '') ORDER BY $2)$over"],
+    { visibility: "internal", yieldsToUser: true },
+  ),
   aggregate("regr_count", ["numeric numeric", longType, typed("regr_count($1, $2)$over")], { nulls: "never" }),
   aggregate("grouping", ["any", { kind: "byte" }, typed("grouping($1)$over")], { nulls: "never" }),
   aggregate(
@@ -290,9 +301,10 @@ function finite(name: string, keepsNaN: boolean = false): FunctionSql {
 
 /** Collects values without NULL. An empty group gives an empty array. */
 function collect(isSet: boolean): FunctionSql {
-  return ([arg], type, over) => {
+  return ([arg, position], type, over) => {
     const { distinct, value } = splitDistinct(arg?.sql ?? "NULL");
-    return `coalesce(list(${isSet ? "DISTINCT " : distinct}${value})${onlyIf(`${value} IS NOT NULL`, over)}, []::${sqlType(type)})`;
+    const order = position === undefined ? "" : ` ORDER BY ${position.sql}`;
+    return `coalesce(list(${isSet ? "DISTINCT " : distinct}${value}${order})${onlyIf(`${value} IS NOT NULL`, over)}, []::${sqlType(type)})`;
   };
 }
 

@@ -240,19 +240,42 @@ export const mathFunctions: readonly FunctionEntry[] = [
     ],
     { nulls: "never", aliases: ["random"], volatility: (args) => (args.length === 0 ? "random" : "seeded") },
   ),
-  defineFunction(
-    "randn",
-    ["", doubleType, "(system.main.sqrt(-2 * system.main.ln(1 - random())) * system.main.cos(2 * pi() * random()))"],
-    {
-      nulls: "never",
-      volatility: "random",
-    },
-  ),
+  defineFunction("randn", ["", doubleType, normal("random()", "random()")], {
+    nulls: "never",
+    volatility: "random",
+  }),
   defineFunction("monotonically_increasing_id", ["", longType, "(row_number() OVER () - 1)::BIGINT"], {
     nulls: "never",
     volatility: "numbered",
   }),
+  defineFunction("row_position", ["", longType, "(row_number() OVER () - 1)::BIGINT"], {
+    nulls: "never",
+    volatility: "numbered",
+    visibility: "internal",
+    yieldsToUser: true,
+    spark: "monotonically_increasing_id",
+  }),
+  defineFunction("fixed_rand", ["string", doubleType, uniform("$1")], {
+    volatility: "seeded",
+    visibility: "internal",
+    yieldsToUser: true,
+  }),
+  defineFunction("fixed_randn", ["string", doubleType, normal(uniform("$1"), uniform("$1 || 'n'"))], {
+    volatility: "seeded",
+    visibility: "internal",
+    yieldsToUser: true,
+  }),
 ];
+
+/** Without the second hash, the numbers of two seeds would be correlated. */
+function uniform(seed: string): string {
+  return `((hash(hash(row_number() OVER (), ${seed})) >> 11)::DOUBLE / 9007199254740992.0)`;
+}
+
+/** The Box-Muller transform. */
+function normal(first: string, second: string): string {
+  return `(system.main.sqrt(-2 * system.main.ln(1 - ${first})) * system.main.cos(2 * pi() * ${second}))`;
+}
 
 /** In Java, 1 to the power of NaN or infinity is NaN. */
 function power([base, exponent]: readonly SqlArgument[]): string {

@@ -4,7 +4,7 @@ import { someExpression } from "../walk-expression.ts";
 import { expressionsOf } from "../walk-plan.ts";
 import { withSubqueries } from "./broadcast.ts";
 import type { Cutter } from "./cutter.ts";
-import { needsOtherRows } from "./other-rows.ts";
+import { isNumbered, needsOtherRows } from "./other-rows.ts";
 import { addNode, isPartitionedBy, type Part, type Plan } from "./part.ts";
 import type { Branch } from "./physical-plan.ts";
 import { isSplittable, splitAggregate, type SplitAggregate } from "./split-aggregate.ts";
@@ -14,8 +14,9 @@ export function cutAggregate(given: Plan<"aggregate">, cutter: Cutter): Part {
   const { partitionByKeys, partitionByColumns, gather } = cutter.exchanges;
   const { plan, reads } = withSubqueries(given, cutter);
   const input = cutter.distribute(plan.input);
-  // A window among the aggregates needs all groups.
-  if (plan.aggregates.some(holdsWindow)) return addNode(gather(input), plan, { reads });
+  // A window among the aggregates needs all groups, and the position of a row needs all rows.
+  if (plan.aggregates.some((one) => holdsWindow(one) || someExpression(one, isNumbered)))
+    return addNode(gather(input), plan, { reads });
   const isKeyed =
     plan.keys.length > 0 && plan.groupingSets.length === 1 && plan.groupingSets[0]?.length === plan.keys.length;
   const isPartitioned = input.isSingle || (isKeyed && isPartitionedBy(input, plan.keys));

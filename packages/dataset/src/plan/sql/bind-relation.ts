@@ -5,9 +5,8 @@ import type { Expression } from "../expression.ts";
 import { arrayOfRows } from "../functions/generators.ts";
 import { constantInteger } from "../functions/term.ts";
 import type { Call, LateralView, Relation, TableAlias } from "../parse/syntax-tree.ts";
-import { isRandom } from "../physical/other-rows.ts";
+import { drawsForOuterRow } from "../random/draws.ts";
 import type { Resolved, ResolvedPlan } from "../resolved-plan.ts";
-import { expressionsOf, walkPlan } from "../walk-plan.ts";
 import { bindRowExpression, located } from "./bind-expression.ts";
 import { bindJoin } from "./bind-join.ts";
 import { bindPivot, bindUnpivot } from "./bind-reshape.ts";
@@ -93,19 +92,14 @@ export function withAlias(
   };
 }
 
-/** Each use of a query of `WITH` computes it again. */
+/** The uses of a query of `WITH` share random values as those of a frame do, unless it is computed for each outer row. */
 function useCommonTable(table: BoundCommonTable, binder: Binder): BoundRelation {
   table.useCount += 1;
-  if (table.useCount === 2) {
-    walkPlan(table.plan, (node) => {
-      if (!expressionsOf(node).some(isRandom)) return;
-      const remedy = "make it a view, and call cache() on its frame";
-      throw new DatasetError(
-        "invalid-plan",
-        `a query of WITH that has random values must be used only once; ${remedy}`,
-      );
-    });
-  }
+  if (table.useCount === 2 && drawsForOuterRow(table.plan))
+    throw new DatasetError(
+      "invalid-plan",
+      "a correlated query of WITH that has random values must be used only once; draw them in the enclosing query",
+    );
   const count = depthOf(binder) - table.depth;
   return count === 0 ? table : { ...table, plan: mapCorrelated(table.plan, shiftLevels(count), 1) };
 }

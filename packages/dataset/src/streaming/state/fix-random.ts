@@ -1,5 +1,7 @@
 import { callWith } from "../../plan/analyze/resolve-call.ts";
 import { columnAt } from "../../plan/analyze/scope.ts";
+import { drawAt } from "../../plan/random/draws.ts";
+import { RandomFlow } from "../../plan/random/random-flow.ts";
 import type { Resolved, ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { mapChildren, someExpression } from "../../plan/walk-expression.ts";
 import { mapPlan } from "../../plan/walk-plan.ts";
@@ -44,6 +46,25 @@ export function fixRandom(node: ResolvedPlan, { batch, nextSeed }: RandomSeeds):
     columnAt(schema, index < input.schema.length ? index : index + added.length),
   );
   return { kind: "project", input: { ...fixed, input: wider, schema }, columns, schema: node.schema };
+}
+
+/** Returns the seeds for each operator of a plan. The uses of a frame get the same ones if they select or match rows by its random values. */
+export function seedsByOperator(root: ResolvedPlan, seeds: RandomSeeds): (node: ResolvedPlan) => RandomSeeds {
+  const { shared } = new RandomFlow(root, () => false);
+  const bySite = new Map([...shared].map(({ site }) => [site, new Array<bigint>()]));
+  return (node) => {
+    const known = bySite.size === 0 ? undefined : bySite.get(drawAt(node).site);
+    if (known === undefined) return seeds;
+    let count = 0;
+    const nextSeed = (): bigint => {
+      // Each use takes a seed, so that those of other operators do not depend on the sharing.
+      const seed = seeds.nextSeed();
+      known[count] ??= seed;
+      count += 1;
+      return known[count - 1] as bigint;
+    };
+    return { batch: seeds.batch, nextSeed };
+  };
 }
 
 /** Keeps the sequences of neighboring seeds apart. */

@@ -4,7 +4,7 @@ import { planAggregate } from "./aggregate-step.ts";
 import type { BatchInputs, StateChange, TimedRows } from "./batch-inputs.ts";
 import { planDistinct } from "./distinct-step.ts";
 import { eventTimesOf } from "./event-times-of.ts";
-import { fixRandom } from "./fix-random.ts";
+import { fixRandom, seedsByOperator } from "./fix-random.ts";
 import { planGroups } from "./group-step.ts";
 import { planJoin } from "./join-step.ts";
 import { planLimit } from "./limit-step.ts";
@@ -43,8 +43,9 @@ export function planBatch(root: ResolvedPlan, inputs: BatchInputs): BatchPlan {
     nextSeed: () => BigInt(inputs.timestampMs) * 1024n + BigInt(inputs.batch) * 2n ** 20n + BigInt((seedCount += 1)),
     timeouts: (rows, column) => void timeouts.push({ rows, column }),
   };
+  const seedsOf = seedsByOperator(root, planner);
   const partOf = (node: ResolvedPlan): Part => {
-    const part = planNode(node, partOf, planner);
+    const part = planNode(node, partOf, { ...planner, nextSeed: seedsOf(node).nextSeed });
     const { watermark } = node;
     if (watermark === undefined || !part.isStream) return part;
     times.push({ rows: part.plan, ...watermark });

@@ -31,7 +31,7 @@ export function doubleLiteral(value: number): Resolved {
 
 /** Numbers the rows of a batch in their order, after those of all earlier batches. */
 export function rowNumberIn(batch: number): Resolved {
-  return callWith("add", [callWith("monotonically_increasing_id", []), longLiteral(BigInt(batch) << 32n)]);
+  return callWith("add", [callWith("row_position", []), longLiteral(BigInt(batch) << 32n)]);
 }
 
 export function nullOf(type: DataType): Resolved {

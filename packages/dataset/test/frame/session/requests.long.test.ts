@@ -103,6 +103,7 @@ test("unpersist spares running readers, and later readers get new rows", async (
   const running = cached.crossJoin(frame.cache()).select("version").collect();
   await started;
   await cached.unpersist();
+  cached.cache();
   version = 2;
   expect(await cached.collect()).toEqual([{ version: 2 }]);
   finish();

@@ -1,0 +1,118 @@
+import { raiseWarning } from "@tutti/stdx";
+import type { QueryScope } from "../../base/query-scope.ts";
+import { findInPlan } from "../../plan/leaves.ts";
+import { defineOrder, dependsOnOrder } from "../../plan/order/define-order.ts";
+import { isSorted } from "../../plan/order/row-order.ts";
+import type { PlanNode } from "../../plan/plan-node.ts";
+import { hasTrait, partsWithCached } from "../../plan/plan-traits.ts";
+import { fixDraws } from "../../plan/random/fix-draws.ts";
+import { RandomFlow } from "../../plan/random/random-flow.ts";
+import type { ResolvedPlan, TextPlan } from "../../plan/resolved-plan.ts";
+import { optimize } from "../../plan/rules/optimize.ts";
+import { parsedTexts } from "../../plan/text-facts.ts";
+import { foldPlan, withParts } from "../../plan/walk-plan.ts";
+import type { FrameCaches } from "./frame-caches.ts";
+import type { FrameHost } from "./frame-host.ts";
+import { isRecursion } from "./recursive-queries.ts";
+import type { RunningQuery } from "./running-query.ts";
+
+export interface PlanOptions {
+  /** The action that returns or writes the rows. undefined: they are an intermediate result. */
+  readonly action?: RunningQuery | undefined;
+  /** True if the rows need a defined order. */
+  readonly isOrdered?: boolean;
+}
+
+/** Actions that hand no values to the program. */
+const inspections: ReadonlySet<string> = new Set(["show", "isEmpty"]);
+
+/** Turns analyzed plans into the plans that an engine runs. */
+export class QueryPlanner {
+  readonly #host: FrameHost;
+  readonly #caches: FrameCaches;
+  /** For each node with random values, the end of the first action that has used them, which stands for that action. */
+  readonly #firstUses: WeakMap<object, Promise<void> | "reported"> = new WeakMap();
+
+  constructor(host: FrameHost, caches: FrameCaches) {
+    this.#host = host;
+    this.#caches = caches;
+  }
+
+  async plan(
+    analyzed: ResolvedPlan,
+    scope: QueryScope,
+    { action, isOrdered = false }: PlanOptions = {},
+  ): Promise<ResolvedPlan> {
+    if (action !== undefined) this.#caches.countComputations(action);
+    const hasDraws = hasTrait(analyzed, "draws");
+    if (hasDraws || isOrdered || dependsOnOrder(analyzed)) await this.#parseTexts(analyzed, scope);
+    const plan = this.#withoutUnpersisted(hasDraws ? this.#fixDraws(analyzed, action) : analyzed);
+    // Spark orders the input of a sample itself, and the partitions of its sorts differ between runs.
+    const needsOrder = this.#host.isOnSpark !== true && (isOrdered || dependsOnOrder(plan));
+    return optimize(needsOrder ? defineOrder(plan, { isOrdered }) : plan);
+  }
+
+  /** Plans the query of a kept result. Sorted rows get a defined order now, because their readers may lack the sort keys. */
+  async planKept(analyzed: ResolvedPlan, scope: QueryScope): Promise<ResolvedPlan> {
+    if (!hasTrait(analyzed, "sorts") || hasTrait(analyzed, "state")) return await this.plan(analyzed, scope);
+    await this.#parseTexts(analyzed, scope);
+    return await this.plan(analyzed, scope, { isOrdered: isSorted(analyzed) });
+  }
+
+  async #parseTexts(plan: ResolvedPlan, scope: QueryScope): Promise<void> {
+    const { dialect } = await this.#host.engine();
+    if (dialect === undefined) return;
+    const texts: TextPlan[] = [];
+    foldPlan(plan, (node) => node.kind === "sql" && texts.push(node), partsWithCached);
+    for (const text of texts)
+      if (!parsedTexts.has(text.parts)) parsedTexts.set(text.parts, await dialect.factsOf(text, scope));
+  }
+
+  #withoutUnpersisted(plan: ResolvedPlan): ResolvedPlan {
+    const caches = this.#caches;
+    if (!caches.hasUnpersisted) return plan;
+    return foldPlan<ResolvedPlan>(
+      plan,
+      (node, madeOf) =>
+        node.kind === "kept" && caches.isUnpersisted(node)
+          ? { ...madeOf(node.input), schema: node.schema }
+          : withParts(node, madeOf),
+      (node) => (node.kind !== "kept" || caches.isUnpersisted(node) ? partsWithCached(node) : []),
+    );
+  }
+
+  #fixDraws(plan: ResolvedPlan, action: RunningQuery | undefined): ResolvedPlan {
+    const isComputed = (kept: ResolvedPlan): boolean => this.#caches.isUnpersisted(kept) || isRecursion(kept);
+    const flow = new RandomFlow(plan, isComputed);
+    if (action !== undefined) this.#warnOfSecondUse(flow, action);
+    if (flow.shared.size === 0 && flow.fixed.size === 0) return plan;
+    const owners = [...flow.fixed.keys()].flatMap((node) => (node.kind === "project" && node.fixes?.attachment) || []);
+    return fixDraws(plan, {
+      flow,
+      isComputed,
+      maySeed: this.#host.isOnSpark !== true,
+      newKey: this.#host.newKey,
+      onStored: (name) => this.#caches.releaseWith(owners.find(({ id }) => name.startsWith(id)) as object, name),
+    });
+  }
+
+  #warnOfSecondUse({ fresh }: RandomFlow, { call, ended }: RunningQuery): void {
+    if (fresh.size === 0 || inspections.has(call.name) || readsBatch(call.plan)) return;
+    let isSecondUse = false;
+    for (const { site } of fresh) {
+      const first = this.#firstUses.get(site) ?? ended;
+      isSecondUse ||= first !== ended && first !== "reported";
+      this.#firstUses.set(site, first === ended ? first : "reported");
+    }
+    if (!isSecondUse) return;
+    raiseWarning({
+      code: "TUTTI_REDRAWN_VALUES",
+      message: `${call.name} uses a frame with random values, such as rand() or uuid(), that an earlier action has used, and each action draws new ones; to keep them, use the frame that cache() returns in both actions`,
+      repeats: true,
+    });
+  }
+}
+
+function readsBatch(plan: PlanNode | undefined): boolean {
+  return plan !== undefined && findInPlan(plan, (part): part is object => "isBatch" in part).length > 0;
+}

@@ -1,0 +1,169 @@
+import { memoize } from "../../base/memoize.ts";
+import { callWith } from "../analyze/resolve-call.ts";
+import { columnAt } from "../analyze/scope.ts";
+import { moveColumns } from "../input-columns.ts";
+import { needsOtherRows } from "../physical/other-rows.ts";
+import type { Resolved, ResolvedPlan, ResolvedSortKey, TextPlan } from "../resolved-plan.ts";
+import { columnsOf, filtered, narrowed, type PlanOf } from "../rewrites/nodes.ts";
+import { factsOfText, parsedTexts } from "../text-facts.ts";
+import { someExpression, walkExpression } from "../walk-expression.ts";
+import { expressionsOf, isUnionAll, mapNode } from "../walk-plan.ts";
+import { createOrderAnalysis, mixesRows, type RowOrder } from "./row-order.ts";
+import { tieBreakersOf } from "./tie-breakers.ts";
+
+/**
+ * Gives plans a defined order. It sorts directly above the operator that loses the order, where the keys of groups still exist. So the
+ * position of a row does not depend on the columns that are selected later.
+ */
+export class RowOrderer {
+  readonly orderOf: (plan: ResolvedPlan) => RowOrder = createOrderAnalysis();
+
+  /** Returns the same rows in a defined order, which agrees with the sorts of the program. */
+  readonly ordered: (plan: ResolvedPlan) => ResolvedPlan = memoize((plan: ResolvedPlan) =>
+    this.orderOf(plan).isDefined ? plan : this.#order(plan),
+  );
+
+  /** Like `ordered`, with the position of each row as the last column. */
+  numbered(plan: ResolvedPlan): ResolvedPlan {
+    return withColumn(this.ordered(plan), callWith("row_position", []));
+  }
+
+  #order(plan: ResolvedPlan): ResolvedPlan {
+    const { isSorted } = this.orderOf(plan);
+    switch (plan.kind) {
+      case "filter":
+      case "project":
+      case "generate":
+        return mixesRows(plan) ? this.#restore(plan) : this.#orderBelow(plan);
+      case "limit":
+      case "sample":
+        return this.#orderBelow(plan);
+      case "sort":
+        return this.#breakTies(plan);
+      case "distinct":
+        return isSorted ? this.#keepFirst(plan) : sortedByColumns(plan);
+      case "join":
+        return isSorted ? this.#followLeft(plan) : sortedByColumns(plan);
+      case "sql":
+        return this.#orderText(plan);
+      default:
+        return isUnionAll(plan) ? this.#orderBelow(plan) : sortedByColumns(plan);
+    }
+  }
+
+  #orderBelow(plan: ResolvedPlan): ResolvedPlan {
+    // The engine moves no filter past the positions that break ties, so the filter could not skip files.
+    if (plan.kind === "filter" && plan.input.kind === "sort" && !someExpression(plan.predicate, needsOtherRows)) {
+      const { input: sort } = plan;
+      if (!sort.keys.some((key) => someExpression(key.input, needsOtherRows)))
+        return this.ordered({ ...sort, input: { ...plan, input: sort.input } });
+    }
+    return mapNode(plan, this.ordered, (expression) => expression);
+  }
+
+  /** Ties keep the order of the input if it has one. */
+  #breakTies(sort: PlanOf<"sort">): ResolvedPlan {
+    const { isDefined, isSorted } = this.orderOf(sort.input);
+    const input = isDefined || isSorted ? this.numbered(sort.input) : sort.input;
+    const added = input === sort.input ? tieBreakersOf(input) : [lastColumnOf(input)];
+    const keys = [...sort.keys, ...added.map(ascending)];
+    return narrowed({ kind: "sort", input, keys, total: "sorted", schema: input.schema }, sort.schema);
+  }
+
+  /** Restores the order of the input after windows or subqueries. */
+  #restore(plan: PlanOf<"filter" | "project" | "generate">): ResolvedPlan {
+    if (plan.kind === "generate") {
+      const input = this.ordered(withColumn(plan.input, plan.generator));
+      const schema = [...input.schema, ...plan.schema.slice(plan.input.schema.length)];
+      return withoutColumn({ ...plan, input, generator: lastColumnOf(input), schema }, plan.input.schema.length);
+    }
+    const input = this.numbered(this.orderOf(plan).isSorted ? plan.input : inWindowOrder(plan));
+    const schema = [...plan.schema, ...input.schema.slice(-1)];
+    const mixed =
+      plan.kind === "filter"
+        ? { ...plan, input, schema }
+        : { ...plan, input, schema, columns: [...plan.columns, lastColumnOf(input)] };
+    return narrowed(sorted(mixed, [lastColumnOf(mixed)], this.orderOf(plan)), plan.schema);
+  }
+
+  /** Keeps the first of the duplicates. */
+  #keepFirst({ input: rows, on, schema }: PlanOf<"distinct">): ResolvedPlan {
+    const input = this.numbered(rows);
+    const position = lastColumnOf(input);
+    const rank = callWith("row_number", []);
+    const ranked = withColumn(input, {
+      kind: "window",
+      input: rank,
+      partitionBy: on?.map((index) => columnAt(schema, index)) ?? columnsOf(schema),
+      orderBy: [ascending(position)],
+      type: rank.type,
+      nullable: false,
+    });
+    const firsts = filtered(ranked, [callWith("eq", [lastColumnOf(ranked), 1])]);
+    return narrowed(sorted(firsts, [position], { isSorted: true }), schema);
+  }
+
+  /** Orders a join as its sorted left side, and then by the columns of its right side. */
+  #followLeft(join: PlanOf<"join">): ResolvedPlan {
+    const left = this.numbered(join.left);
+    const width = join.left.schema.length;
+    const schema = join.schema.toSpliced(width, 0, { name: "position", type: lastColumnOf(left).type, nullable: true });
+    const condition = join.condition && moveColumns(join.condition, (index) => (index < width ? index : index + 1));
+    const wider: ResolvedPlan = { ...join, left, schema, ...(condition && { condition }) };
+    const ofRight = tieBreakersOf(wider).filter((one) => one.kind === "column" && one.index > width);
+    return withoutColumn(sorted(wider, [columnAt(schema, width), ...ofRight], { isSorted: true }), width);
+  }
+
+  #orderText(text: TextPlan): ResolvedPlan {
+    const { withoutTies, ...facts } = factsOfText(text);
+    if (withoutTies === undefined)
+      return facts.order === "inputs" || this.orderOf(text).isSorted ? this.#orderBelow(text) : sortedByColumns(text);
+    parsedTexts.set(withoutTies.parts, facts);
+    const total = { ...text, parts: withoutTies.parts };
+    return withoutTies.needsOrderedInputs ? this.#orderBelow(total) : total;
+  }
+}
+
+/** Returns the input of a node in the order of its window over all rows, if it has one. The engine returns the rows in that order. */
+function inWindowOrder(plan: PlanOf<"filter" | "project">): ResolvedPlan {
+  const { input } = plan;
+  let keys: readonly ResolvedSortKey[] = [];
+  const look = (one: Resolved): void => {
+    if (one.kind === "window" && one.partitionBy.length === 0 && one.orderBy.length > 0) keys = one.orderBy;
+  };
+  for (const expression of expressionsOf(plan)) walkExpression(expression, look);
+  const isUsable = keys.length > 0 && !keys.some((key) => someExpression(key.input, needsOtherRows));
+  return isUsable ? { kind: "sort", input, keys, schema: input.schema } : input;
+}
+
+export function ascending(input: Resolved): ResolvedSortKey {
+  return { input, direction: "asc", nulls: "first" };
+}
+
+export function lastColumnOf({ schema }: ResolvedPlan): Resolved {
+  return columnAt(schema, schema.length - 1);
+}
+
+export function withColumn(input: ResolvedPlan, value: Resolved): ResolvedPlan {
+  const schema = [...input.schema, { name: "position", type: value.type, nullable: value.nullable }];
+  return { kind: "project", input, columns: [...columnsOf(input.schema), value], schema };
+}
+
+function withoutColumn(input: ResolvedPlan, index: number): ResolvedPlan {
+  const columns = columnsOf(input.schema).toSpliced(index, 1);
+  return { kind: "project", input, columns, schema: input.schema.toSpliced(index, 1) };
+}
+
+function sorted(input: ResolvedPlan, by: readonly Resolved[], { isSorted }: Pick<RowOrder, "isSorted">): ResolvedPlan {
+  return {
+    kind: "sort",
+    input,
+    keys: by.map(ascending),
+    total: isSorted ? "sorted" : "unsorted",
+    schema: input.schema,
+  };
+}
+
+function sortedByColumns(plan: ResolvedPlan): ResolvedPlan {
+  return sorted(plan, tieBreakersOf(plan), { isSorted: false });
+}

@@ -1,0 +1,85 @@
+import { columnAt } from "../analyze/scope.ts";
+import { isNested, type DataType } from "../data-type.ts";
+import { volatilityOf } from "../functions/registry.ts";
+import { columnsIn } from "../input-columns.ts";
+import { isDraw, isPicking, partsWithCached } from "../plan-traits.ts";
+import type { Resolved, ResolvedPlan } from "../resolved-plan.ts";
+import { drawnName, factsOfText, sourcesOfColumn } from "../text-facts.ts";
+import { someExpression } from "../walk-expression.ts";
+import { expressionsOf, foldPlan, inputsOf } from "../walk-plan.ts";
+
+/** How much the values of a column can differ between two runs. */
+const variation = {
+  none: 0,
+  /** An exact aggregate. The keys of its group decide before it. */
+  aggregated: 1,
+  /** A sum of floats depends on the order of its terms, and a window or a JavaScript function may vary. */
+  possible: 2,
+  /** The value of any row of a group. */
+  picked: 3,
+  random: 4,
+} as const;
+
+/**
+ * Returns columns that order the rows of a plan completely. Those that can differ between runs come last, so that they decide only between
+ * rows that are equal otherwise.
+ */
+export function tieBreakersOf(plan: ResolvedPlan): readonly Resolved[] {
+  const variations = foldPlan(plan, variationsOf, partsWithCached);
+  return identifyingColumns(plan)
+    .toSorted((a, b) => (variations[a] ?? 0) - (variations[b] ?? 0))
+    .map((index) => columnAt(plan.schema, index));
+}
+
+function identifyingColumns(plan: ResolvedPlan): readonly number[] {
+  if (plan.kind === "aggregate" && plan.groupingSets.length === 1) return [...plan.keys.keys()];
+  return (plan.kind === "distinct" ? plan.on : undefined) ?? [...plan.schema.keys()];
+}
+
+function variationsOf(node: ResolvedPlan, madeOf: (part: ResolvedPlan) => readonly number[]): readonly number[] {
+  const given = inputsOf(node).flatMap(madeOf);
+  const ofValue = (value: Resolved): number =>
+    Math.max(ownVariation(value), ...columnsIn([value]).map((index) => given[index] ?? 0));
+  switch (node.kind) {
+    case "kept":
+      return madeOf(node.input);
+    case "project":
+      return expressionsOf(node).map(ofValue);
+    case "aggregate":
+      return [
+        ...node.keys.map(ofValue),
+        ...node.aggregates.map((one) => Math.max(ofValue(one), ofAggregate(one.type))),
+      ];
+    case "generate":
+      return node.schema.map((_, index) => given[index] ?? ofValue(node.generator));
+    case "distinct":
+      return given.map((one, index) => (node.on?.includes(index) === false ? Math.max(one, variation.picked) : one));
+    case "setOperation":
+      return node.schema.map((_, index) => Math.max(given[index] ?? 0, given[node.schema.length + index] ?? 0));
+    case "sql": {
+      const facts = factsOfText(node);
+      const names = inputsOf(node).flatMap(({ schema }) => schema.map(({ name }) => name.toLowerCase()));
+      return node.schema.map(({ name, type }) => {
+        const sources = sourcesOfColumn(node, facts, name);
+        if (sources.has(drawnName)) return variation.random;
+        const isCopy = names.includes(name.toLowerCase()) && !facts.sources.has(name.toLowerCase());
+        const own = isCopy || facts.order === "inputs" ? variation.none : ofAggregate(type);
+        return Math.max(own, ...given.filter((_, index) => sources.has(names[index] as string)));
+      });
+    }
+    default:
+      return node.schema.map((_, index) => given[index] ?? variation.none);
+  }
+}
+
+function ofAggregate(type: DataType): number {
+  return type.kind === "double" || type.kind === "float" || isNested(type) ? variation.possible : variation.aggregated;
+}
+
+function ownVariation(value: Resolved): number {
+  if (someExpression(value, (one) => isDraw(one) || volatilityOf(one) === "clock")) return variation.random;
+  if (someExpression(value, isPicking)) return variation.picked;
+  const mayVary = (one: Resolved): boolean =>
+    one.kind === "window" || "plan" in one || (one.kind === "call" && one.name === "js_call");
+  return someExpression(value, mayVary) ? variation.possible : variation.none;
+}

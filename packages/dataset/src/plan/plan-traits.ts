@@ -1,0 +1,70 @@
+import { volatilityOf } from "./functions/registry.ts";
+import { isNumbered } from "./physical/other-rows.ts";
+import type { Resolved, ResolvedCall, ResolvedPlan } from "./resolved-plan.ts";
+import { maySort, randomCall } from "./text-facts.ts";
+import { walkExpression } from "./walk-expression.ts";
+import { expressionsOf, foldPlan, inputsOf, subqueriesOf } from "./walk-plan.ts";
+
+/**
+ * Something that a node or a node below it has. Most plans have no trait that the rules for order and chance need, and skip them.
+ *
+ * - `draws`: random values without a seed.
+ * - `positions`: results that depend on the position of a row, such as samples and ids.
+ * - `picks`: results that follow an earlier sort, such as `first` and `dropDuplicates`.
+ * - `state`: a table of a stream, or the previous level of a recursion.
+ */
+export type Trait = "draws" | "positions" | "picks" | "sorts" | "state";
+
+const known = new WeakMap<ResolvedPlan, ReadonlySet<Trait>>();
+
+export function hasTrait(plan: ResolvedPlan, trait: Trait): boolean {
+  const traitsOf = (node: ResolvedPlan, madeOf: (part: ResolvedPlan) => ReadonlySet<Trait>): ReadonlySet<Trait> => {
+    const traits = known.get(node) ?? collectTraits(node, partsWithCached(node).map(madeOf));
+    known.set(node, traits);
+    return traits;
+  };
+  return (known.get(plan) ?? foldPlan(plan, traitsOf, (node) => (known.has(node) ? [] : partsWithCached(node)))).has(
+    trait,
+  );
+}
+
+/** Returns the inputs and subqueries of a node, or the query of a kept result. */
+export function partsWithCached(node: ResolvedPlan): readonly ResolvedPlan[] {
+  return node.kind === "kept" ? [node.input] : [...inputsOf(node), ...subqueriesOf(node)];
+}
+
+function collectTraits(node: ResolvedPlan, ofParts: readonly ReadonlySet<Trait>[]): ReadonlySet<Trait> {
+  const traits = new Set(ofParts.flatMap((one) => [...one]));
+  if (node.kind === "kept") traits.delete("state");
+  if (node.kind === "input") traits.add("state");
+  if (node.kind === "sample") traits.add("positions");
+  if (node.kind === "distinct" && node.on !== undefined) traits.add("picks");
+  if (node.kind === "sort" || (node.kind === "sql" && maySort(node))) traits.add("sorts");
+  if (node.kind === "sql" && randomCall.test(node.parts.join(" "))) traits.add("draws");
+  const look = (one: Resolved): void => {
+    if (isDraw(one)) traits.add("draws");
+    if (isPositional(one)) traits.add("positions");
+    if (isPicking(one)) traits.add("picks");
+  };
+  for (const expression of expressionsOf(node)) walkExpression(expression, look);
+  return traits;
+}
+
+/** True for a call that draws random values without a seed. */
+export function isDraw(one: Resolved): boolean {
+  return volatilityOf(one) === "random";
+}
+
+/** True for a call that needs a defined order of its rows. `row_position` takes them as they come. */
+export function isPositional(one: Resolved): boolean {
+  return one.kind === "call" && one.name !== "row_position" && isNumbered(one);
+}
+
+const pickingNames: ReadonlySet<string> = new Set(
+  "first first_ignore_nulls any_value last last_ignore_nulls collect_list listagg".split(" "),
+);
+
+/** True for an aggregate whose result depends on the order of its rows. */
+export function isPicking(one: Resolved): one is ResolvedCall {
+  return one.kind === "call" && !one.isDistinct && pickingNames.has(one.name);
+}
