@@ -119,6 +119,7 @@ export default {
           "^packages/[^/]+/src/index\\.ts$",
           "^packages/[^/]+/src/(server|recipes|testing|sim|check|cluster|tables|files|sockets)/index\\.ts$",
           "^packages/link/src/(short-wait|owned-directory)\\.ts$",
+          "^packages/stdx/src/wait-at-most\\.ts$",
         ],
       },
     },
