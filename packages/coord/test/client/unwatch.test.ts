@@ -39,3 +39,15 @@ test("a persistent watch that starts while another one ends gets its events", as
   await session.create("/node");
   expect((await second.next()).value).toEqual({ type: "created", path: "/node" });
 });
+
+test("an aborted read leaves no watch if the watch of another callback fires just before it", async () => {
+  const link = await openTappedLink(await World.open());
+  const { session } = link;
+  await session.create("/node");
+  await session.exists("/node", { watch: () => undefined });
+  const stop = new AbortController();
+  const calls = [session.delete("/node"), session.exists("/node", { watch: () => undefined, signal: stop.signal })];
+  stop.abort();
+  expect(await Promise.all(calls.map(codeOf))).toEqual(["ok", "aborted"]);
+  expect(await link.leftovers()).toEqual([]);
+});

@@ -39,12 +39,6 @@ const batchBytesMax = 128 * 1024;
 /** The watches that a server can remove separately. `data` includes watches for a missing node. */
 export type ServerWatchKind = Exclude<WatchKind, "exist">;
 
-interface RequestsInFlight {
-  count: number;
-  /** True if the server may have a watch without a callback after these requests. */
-  mayLeaveWatch: boolean;
-}
-
 /**
  * The watches of this client by absolute path, so that it can set them again after a reconnect. A server has one watch for all
  * callbacks of a kind and path. It is removed when neither a callback nor a request in flight needs it.
@@ -58,8 +52,10 @@ export class WatchRegistry {
     persistentRecursive: new Map(),
   };
 
-  /** Requests that set a watch, by kind and path. */
-  readonly #inFlight = new Map<string, RequestsInFlight>();
+  /** Number of requests that set a watch, by kind and path. */
+  readonly #inFlight = new Map<string, number>();
+  /** Kinds and paths of the watches whose removal waits for another callback or request. */
+  readonly #postponed = new Set<string>();
   readonly #removeFromServer: (path: string, watcherType: number) => void;
 
   constructor(removeFromServer: (path: string, watcherType: number) => void) {
@@ -69,15 +65,12 @@ export class WatchRegistry {
   /** Announces a request that sets a watch. Call the result at its end. Without a reply, the server may still set the watch. */
   beginRequest(kind: ServerWatchKind, path: string): (hasReply: boolean) => void {
     const key = kind + path;
-    const requests = this.#inFlight.get(key) ?? { count: 0, mayLeaveWatch: false };
-    this.#inFlight.set(key, requests);
-    requests.count += 1;
+    this.#inFlight.set(key, (this.#inFlight.get(key) ?? 0) + 1);
     return (hasReply) => {
-      requests.count -= 1;
-      requests.mayLeaveWatch ||= !hasReply;
-      if (requests.count > 0) return;
-      this.#inFlight.delete(key);
-      if (requests.mayLeaveWatch) this.#release(kind, path);
+      const count = (this.#inFlight.get(key) ?? 0) - 1;
+      if (count > 0) this.#inFlight.set(key, count);
+      else this.#inFlight.delete(key);
+      if (!hasReply || this.#postponed.has(key)) this.#release(kind, path);
     };
   }
 
@@ -105,9 +98,11 @@ export class WatchRegistry {
    * watch of a path is removed as `any`, and a one-shot watch stays while the path has a persistent one.
    */
   #release(kind: ServerWatchKind, path: string): void {
-    const requests = this.#inFlight.get(kind + path);
-    if (requests !== undefined) requests.mayLeaveWatch = true;
-    if (this.#isNeeded(kind, path)) return;
+    if (this.#isNeeded(kind, path)) {
+      this.#postponed.add(kind + path);
+      return;
+    }
+    this.#postponed.delete(kind + path);
     const hasPersistent = this.#isNeeded("persistent", path) || this.#isNeeded("persistentRecursive", path);
     const hasData = this.#isNeeded("data", path);
     const hasChild = this.#isNeeded("child", path);
@@ -135,6 +130,8 @@ export class WatchRegistry {
       callbacks.push(...armed);
       this.#byKind[kind].delete(path);
     }
+    // An aborted read may reach the server after this event, and set the watch again.
+    for (const kind of ["data", "child"] as const) if (this.#postponed.has(kind + path)) this.#release(kind, path);
     callbacks.push(...(this.#byKind.persistent.get(path) ?? []));
     if (name !== "childrenChanged") {
       for (const [root, recursive] of this.#byKind.persistentRecursive) {
