@@ -75,7 +75,12 @@ async function runOnce(
     const { events, steps, commits, reads, submitted, configurations } = report;
     return { ...report, numbers: { events, steps, commits, reads, submitted, configurations } };
   }
-  const report = await simulateStack({ ...given, slow, ...(versions && { workload: createDeployedWorkload(name) }) });
+  const report = await simulateStack({
+    ...given,
+    slow,
+    losesFiles: name === undefined,
+    ...(versions && { workload: createDeployedWorkload(name) }),
+  });
   const { events, commits, calls, isBeyondBudget } = report;
   return { ...report, numbers: { events, commits, ...calls, beyondBudget: isBeyondBudget ? 1 : 0 } };
 }

@@ -14,6 +14,8 @@ interface FaultScene {
    * votes again.
    */
   readonly mayDamage: (id: NodeId) => boolean;
+  /** A further kind of fault changes the run of every seed, so this one is optional. */
+  readonly losesFiles: boolean;
 }
 
 interface Place {
@@ -22,7 +24,7 @@ interface Place {
 }
 
 /** Faults that need real bytes, real calls or a real event loop. */
-export function machineFaults({ world, nodes, mayDamage }: FaultScene): readonly FurtherFault[] {
+export function machineFaults({ world, nodes, mayDamage, losesFiles }: FaultScene): readonly FurtherFault[] {
   const nodeOf = (victim: Victim): SimVictim | undefined => nodes.get(victim.id);
   const later = (delayMs: number, action: () => void): void => world.queue.at(world.nowMs + delayMs, action);
   const fault = (kind: string, inflict: (node: SimVictim, chance: Prng) => boolean): FurtherFault => ({
@@ -120,7 +122,7 @@ export function machineFaults({ world, nodes, mayDamage }: FaultScene): readonly
       world.network.breakLink(node.id, other, 100 + chance.nextBelow(1500));
       return true;
     }),
-  ];
+  ].filter(({ kind }) => losesFiles || kind !== "lostFiles");
 }
 
 /** Deletes, truncates or flips one file, or all files of one kind. */

@@ -48,6 +48,7 @@ const optionNames: OptionNames<StackOptions<Machine>> = {
   eventsMin: true,
   reconfigures: true,
   slow: true,
+  losesFiles: true,
   workload: true,
   wire: true,
   plant: true,
@@ -76,6 +77,8 @@ export interface StackOptions<M extends Machine> {
    * `bytes`. Default false.
    */
   readonly slow?: boolean;
+  /** Also deletes and truncates the files of a replica, singly or all of a kind. Default false. */
+  readonly losesFiles?: boolean;
   /** Virtual time with faults. Default 4000. */
   readonly durationMs?: number;
   /** Extends the time with faults until this many events have run. Default 0. */
@@ -247,7 +250,7 @@ function trialSceneOf<M extends Machine>(stack: Stack<M>): TrialScene<M> {
 
 function createStackNemesis<M extends Machine>(
   { world, nodes, checker, electorates, clients, trace, recorder }: Stack<M>,
-  options: Pick<StackOptions<M>, "script" | "slow"> & {
+  options: Pick<StackOptions<M>, "script" | "slow" | "losesFiles"> & {
     readonly isBeyondBudget: boolean;
     readonly isOver: () => boolean;
   },
@@ -256,7 +259,12 @@ function createStackNemesis<M extends Machine>(
   // Beyond the budget, more than a minority of good copies may be lost. Then only safety is checked.
   const mayDamage = (id: NodeId): boolean => (isBeyondBudget ? electorates.isVoter(id) : electorates.mayWipe(id));
   const further = [
-    ...machineFaults({ world, nodes, mayDamage }),
+    ...machineFaults({
+      world,
+      nodes,
+      losesFiles: options.losesFiles === true || options.script !== undefined,
+      mayDamage,
+    }),
     ...(options.slow === true ? slowFaults({ world, nodes }) : []),
   ];
   if (script !== undefined) {

@@ -15,6 +15,7 @@ const optionNames: OptionNames<TormentOptions> = {
   endMs: true,
   statusOf: true,
   onFault: true,
+  losesFiles: true,
 };
 
 /** Options of {@link createTorment}. */
@@ -27,6 +28,8 @@ export interface TormentOptions {
   readonly statusOf: (id: NodeId) => CoreStatus | undefined;
   /** Virtual time after which no new fault starts. */
   readonly endMs: number;
+  /** Also deletes and truncates the files of a replica, singly or all of a kind. Default false. */
+  readonly losesFiles?: boolean;
   /** Called for each fault with the affected machine, for traces. */
   readonly onFault?: (kind: string, id: NodeId) => void;
 }
@@ -106,7 +109,7 @@ export function createTorment(options: TormentOptions): Torment {
     hooks: { wrote: () => undefined },
     chance: world.chance(4),
     isOver: () => world.nowMs >= endMs,
-    further: machineFaults({ world, nodes, mayDamage: mayWipe }),
+    further: machineFaults({ world, nodes, mayDamage: mayWipe, losesFiles: options.losesFiles === true }),
     ...(onFault === undefined ? {} : { onFault }),
   });
   const lookAtDisks = (): void => {

@@ -6,7 +6,7 @@ const seeds = scaledSeeds(2);
 const durationMs = scaled(1500, 4000);
 
 async function explain(report: StackReport, protocol: SimProtocol): Promise<string> {
-  const replay = await simulateStack({ seed: report.seed, protocol, durationMs, trace: true });
+  const replay = await simulateStack({ seed: report.seed, protocol, durationMs, losesFiles: true, trace: true });
   return [`SEED=${report.seed}: ${report.violation}`, ...replay.trace.slice(-20)].join("\n");
 }
 
@@ -15,7 +15,7 @@ const protocols: readonly SimProtocol[] = ["zab", "paxos", "slot-paxos"];
 describe("complete replicas on simulated machines", () => {
   test.each(protocols)("%s: they always agree, lose nothing, answer correctly, and recover", async (protocol) => {
     for (const seed of seeds) {
-      const report = await simulateStack({ seed, protocol, durationMs });
+      const report = await simulateStack({ seed, protocol, durationMs, losesFiles: true });
       if (report.violation !== undefined) expect.fail(await explain(report, protocol));
       expect(report.commits).toBeGreaterThan(0);
     }
@@ -35,7 +35,7 @@ test.each(protocols)(
   "%s: the same holds while members change, even if some start with wrong member lists",
   async (protocol) => {
     for (const seed of seeds.slice(0, 1)) {
-      const report = await simulateStack({ seed, protocol, durationMs, reconfigures: true });
+      const report = await simulateStack({ seed, protocol, durationMs, losesFiles: true, reconfigures: true });
       if (report.violation !== undefined) expect.fail(`SEED=${seed}: ${report.violation}`);
     }
   },

@@ -10,7 +10,7 @@ test.each(["zab", "paxos"] as const)(
   async (protocol) => {
     const violations: string[] = [];
     for (const seed of seeds) {
-      const { violation } = await simulateServers({ seed, protocol });
+      const { violation } = await simulateServers({ seed, protocol, losesFiles: true });
       if (violation !== undefined) violations.push(`SEED=${seed}: ${violation}`);
     }
     expect(violations).toEqual([]);

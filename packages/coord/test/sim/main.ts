@@ -44,6 +44,7 @@ for (let seed = base; seed < base + count; seed += 1) {
   const options = {
     seed,
     protocol,
+    losesFiles: plant === undefined,
     trace: values.trace,
     ...(values.duration ? { durationMs: Number(values.duration) } : {}),
   };

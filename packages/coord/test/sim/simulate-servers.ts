@@ -18,6 +18,8 @@ export interface SimulationOptions {
   readonly seed: number;
   /** Default `zab`. */
   readonly protocol?: "zab" | "paxos";
+  /** Also deletes and truncates the files of a replica, singly or all of a kind. Default false. */
+  readonly losesFiles?: boolean;
   /** Virtual time with faults in ms. Default 1500. */
   readonly durationMs?: number;
   /** True to keep the last lines of the trace. */
@@ -141,6 +143,7 @@ function createEnsemble(options: SimulationOptions, durationMs: number): Ensembl
   const torment = createTorment({
     world,
     members: shape.members,
+    losesFiles: options.losesFiles === true,
     statusOf: (id) => servers.get(id)?.status,
     endMs: durationMs,
     onFault: (kind, id) => trace.note(id, "fault", kind),

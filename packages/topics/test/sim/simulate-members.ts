@@ -67,6 +67,7 @@ function createEnsemble(seed: number): Ensemble {
     members: { voters: ids, observers: [] },
     statusOf: (id) => members.get(id)?.member?.status,
     endMs: durationMs,
+    losesFiles: true,
   });
   for (const id of ids) {
     const onStopped = (process: SimProcess): void => torment.restartSoon(process);
