@@ -7,9 +7,9 @@ import { simulateStack, stackFaults } from "../../src/sim/index.ts";
  */
 const lastSeen: Readonly<Record<string, number>> = {
   "directory-not-synced": 2,
-  "sync-error-ignored": 12,
+  "sync-error-ignored": 15,
   "write-error-ignored": 10,
-  "tail-not-written-again": 5,
+  "tail-not-written-again": 18,
   "damage-taken-for-torn": 3,
   "orphan-kept": 43,
 };

@@ -93,7 +93,7 @@ export const plants: readonly CoordPlant[] = [
     "const before = ops.slice(0, index).map((): ErrorTxn => reject(errorCodes.ok));",
     "const before = prepared;",
   ]),
-  planted(1, "a check ignores changes in flight", [
+  planted(5, "a check ignores changes in flight", [
     "core/prepare-change.ts",
     "const node = context.outstanding.get(path);\n  if (node === undefined) return reject(errorCodes.noNode);\n  if (!may(context, node.acl, permissions.read))",
     "const node = context.tree.get(path);\n  if (node === undefined) return reject(errorCodes.noNode);\n  if (!may(context, node.acl, permissions.read))",
@@ -119,7 +119,7 @@ export const plants: readonly CoordPlant[] = [
     "return serverId === anyServer || serverId === session.serverId ? undefined : errorCodes.sessionMoved;",
     "return serverId === session.serverId ? undefined : undefined;",
   ]),
-  planted(1, "a new leader counts silence from before its term", [
+  planted(2, "a new leader counts silence from before its term", [
     pipeline,
     "tracker.track(sessionId, session, monotonicMs);\n    return tracker;",
     "tracker.track(sessionId, session, monotonicMs - session.timeoutMs);\n    return tracker;",
