@@ -192,7 +192,7 @@ export const plants: readonly CoordPlant[] = [
 ];
 
 /** Mistakes that the first seeds find, so that the test is fast. */
-export const soonSeen: readonly CoordPlant[] = plants.filter(({ foundBy }) => foundBy <= 4);
+export const soonSeen: readonly CoordPlant[] = plants.filter(({ foundBy }) => foundBy <= 5);
 
 const sources = new URL("../../src/", import.meta.url);
 const bed: PlantBed = { folder: sources, copied: [sources, new URL(".", import.meta.url)] };

@@ -53,6 +53,8 @@ const awakeStepMs = 10;
 
 /** The released server on a simulated machine. */
 export class SimServer {
+  /** Number of faults that have changed bytes on its disk. */
+  corruptionCount = 0;
   readonly id: number;
   readonly #options: SimServerOptions;
   #running: Running | undefined;
@@ -91,6 +93,7 @@ export class SimServer {
       drawBytes: (count) => Uint8Array.from({ length: count }, () => Number(process.clock.drawName() & 0xffn)),
     };
     const now = (): Moment => ({ monotonicMs: clock.monotonicMs(), awakeMs });
+    const corruptionsBefore = this.corruptionCount;
     const failuresBefore = world.host(this.id).failureCount;
     try {
       const { id, storage, transport } = process;
@@ -130,7 +133,10 @@ export class SimServer {
       if (!process.isAlive) return;
       const error = thrown instanceof CoordError ? thrown : coordErrorOf(thrown);
       const isDisk = error.code === "storage-failed" && world.host(this.id).failureCount > failuresBefore;
-      if (!isDisk) return world.fail(new Error(`server ${this.id} stops: ${String(thrown)}`, { cause: thrown }));
+      // A server stops if it reads a snapshot that was corrupted after its start.
+      const isCorrupted = error.code === "storage-damaged" && this.corruptionCount > corruptionsBefore;
+      if (!isDisk && !isCorrupted)
+        return world.fail(new Error(`server ${this.id} stops: ${String(thrown)}`, { cause: thrown }));
       torment().restartSoon(process);
     }
   }

@@ -146,7 +146,10 @@ function createEnsemble(options: SimulationOptions, durationMs: number): Ensembl
     losesFiles: options.losesFiles === true,
     statusOf: (id) => servers.get(id)?.status,
     endMs: durationMs,
-    onFault: (kind, id) => trace.note(id, "fault", kind),
+    onFault: (kind, id) => {
+      trace.note(id, "fault", kind);
+      if (kind === "bitRot" || kind === "misdirectedWrite") serverOf(id).corruptionCount += 1;
+    },
   });
   for (const id of world.ids) {
     const onTxn = (zxid: bigint, type: string): void => {
