@@ -83,6 +83,15 @@ const evidence: Readonly<Record<string, readonly [Evidence, ...Evidence[]]>> = {
     consensus("driver/histories", "elects no stale member"),
   ],
   "Without `bootstrap`, empty replicas": [conformance("two wiped replicas of three elect no leader")],
+  "A directory is [damaged]": [
+    consensus("driver/damage-sweep.long", "has its whole state, or fails and changes nothing"),
+  ],
+  "A start then deletes no segment": [
+    consensus("driver/damage-sweep.long", "keeps its files and has no vote until it has caught up"),
+  ],
+  "A corrupt one that is not needed": [
+    consensus("driver/damage-sweep.long", "a damaged only member has its whole state"),
+  ],
   "Members compare their history ids": [foreignHistory],
   "A directory of another ensemble": [
     foreignHistory,

@@ -1,6 +1,6 @@
-import { readdir, rm } from "node:fs/promises";
+import { cp, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { runEnsembleCommand } from "@tutti/consensus";
+import { createFileDisk, recoverQuorum, runEnsembleCommand, zab } from "@tutti/consensus";
 import { scratchFolder } from "@tutti/testkit";
 import { expect, test } from "vitest";
 import { ensembleProgram } from "../../src/cli/ensemble-program.ts";
@@ -61,4 +61,35 @@ test("no start of a single server deletes a topic that its journal has lost", as
   await create("bills");
   const kept = (await readdir(directory, { recursive: true })).filter((name) => name.startsWith("orders"));
   expect(kept).toEqual(expect.arrayContaining([expect.stringMatching(/\.log$/), expect.stringMatching(/orphan$/)]));
+});
+
+test("an open transaction that the log has lost is aborted, so readers get past it", async () => {
+  const [original, copy] = [scratchFolder(), scratchFolder()];
+  const options = { id: 1, servers: await drawServers(1), onWarning: () => undefined };
+  const transact = async (directory: string, value: string, beforeCommit?: () => Promise<void>): Promise<unknown[]> => {
+    await using member = await startKafkaMember({ ...options, directory });
+    const { topics } = member;
+    const orders = await topics.openTopic("orders");
+    const producer = await topics.openProducer(value);
+    await producer.transact(async (transaction) => {
+      await transaction.send(orders, { value });
+      await beforeCommit?.();
+    });
+    return (await readAll(orders)).map((record) => [record.value, Number(record.offset)]);
+  };
+  await transact(original, "a");
+  await transact(original, "b", () =>
+    cp(original, copy, { recursive: true, filter: (name) => !/owner-|\.tmp$/.test(name) }),
+  );
+  await rm(join(copy, "_ensemble/log-0000000002"));
+  await recoverQuorum({
+    id: 1,
+    storage: createFileDisk(join(copy, "_ensemble")),
+    protocol: zab(),
+    acceptsDamage: true,
+  });
+  expect(await transact(copy, "c")).toEqual([
+    ["a", 0],
+    ["c", 4],
+  ]);
 });
