@@ -8,7 +8,7 @@ import { readsStream } from "./session/stream-batches.ts";
 /** Fixes the random values that order or select the rows of a plan, and those of the column `by`, for all later actions. */
 export function fixedPlan(input: PlanNode, by?: Expression): PlanNode {
   const attachment = Object.freeze({ id: crypto.randomUUID() });
-  return Object.freeze({ kind: "fixed", input, attachment, ...(by !== undefined && { by }) });
+  return Object.freeze({ kind: "rename", input, names: [], fixes: { attachment, ...(by !== undefined && { by }) } });
 }
 
 /**

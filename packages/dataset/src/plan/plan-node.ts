@@ -48,6 +48,8 @@ export type PlanShape =
       readonly kind: "rename";
       readonly input: PlanNode;
       readonly names: readonly (readonly [from: string, to: string])[];
+      /** Set on a node without names that only marks the input of a split. */
+      readonly fixes?: FixedInput;
     }
   | { readonly kind: "renameAll"; readonly input: PlanNode; readonly names: readonly string[] }
   | { readonly kind: "alias"; readonly input: PlanNode; readonly name: string }
@@ -83,8 +85,6 @@ export type PlanShape =
       readonly to: number;
       readonly seed: number;
     }
-  /** The input, with the same random values in every action if they order or select its rows, or are in the column `by`. */
-  | { readonly kind: "fixed"; readonly input: PlanNode; readonly attachment: Attachment; readonly by?: Expression }
   | UnpivotNode
   | GapNode
   /** Statistics of columns, one row for each. */
@@ -102,6 +102,12 @@ export type PlanShape =
   | { readonly kind: "repartition"; readonly input: PlanNode; readonly layout: RowLayout }
   /** A plan that is already analyzed. Streams rewrite analyzed plans, and set `isBatch`. */
   | { readonly kind: "analyzed"; readonly plan: ResolvedPlan; readonly isBatch?: true };
+
+/** Gives every action the same random values if they order or select the rows of the input, or are in the column `by`. */
+export interface FixedInput {
+  readonly attachment: Attachment;
+  readonly by?: Expression;
+}
 
 /** A text in Spark SQL, with all that its names stand for. */
 export interface LinkedText<Input = PlanNode> {

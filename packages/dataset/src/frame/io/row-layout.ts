@@ -17,7 +17,6 @@ const narrowKinds: ReadonlySet<PlanNode["kind"]> = new Set([
   "kept",
   "conform",
   "sample",
-  "fixed",
   "unpivot",
   "fillGaps",
   "dropGaps",

@@ -7,7 +7,7 @@ import { columnsIn } from "../input-columns.ts";
 import { hasPosition } from "../parse/sql-error.ts";
 import { isEscaping } from "../physical/correlation.ts";
 import { isNumbered } from "../physical/other-rows.ts";
-import type { AggregateNode, PlanNode, ScanNode } from "../plan-node.ts";
+import type { AggregateNode, FixedInput, PlanNode, ScanNode } from "../plan-node.ts";
 import { hasTrait } from "../plan-traits.ts";
 import type { Resolved, ResolvedPlan } from "../resolved-plan.ts";
 import { narrowed } from "../rewrites/nodes.ts";
@@ -165,7 +165,6 @@ function analyzeNode(plan: PlanNode, analysis: PlanAnalysis, environment: Analyz
     }
     case "project":
     case "withColumns":
-    case "rename":
     case "renameAll":
     case "drop":
       return analyzeProject(plan, analysis);
@@ -188,8 +187,10 @@ function analyzeNode(plan: PlanNode, analysis: PlanAnalysis, environment: Analyz
       return distinctOf(plan, analyze(plan.input));
     case "sample":
       return sampleOf(plan, analyze(plan.input));
-    case "fixed":
-      return fixedOf(plan, analysis);
+    case "rename":
+      return plan.fixes === undefined
+        ? analyzeProject(plan, analysis)
+        : fixedOf(analyze(plan.input), plan.fixes, analysis);
     case "join":
       return analyzeJoin(plan, analysis);
     case "setOperation":
@@ -250,10 +251,8 @@ function sampleOf({ from, to, seed }: Extract<PlanNode, { kind: "sample" }>, inp
   return { kind: "sample", input, from, to, seed, schema: input.schema };
 }
 
-function fixedOf(plan: Extract<PlanNode, { kind: "fixed" }>, { analyze, contextOf }: PlanAnalysis): ResolvedPlan {
-  const input = analyze(plan.input);
+function fixedOf(input: ResolvedPlan, { attachment, by }: FixedInput, { contextOf }: PlanAnalysis): ResolvedPlan {
   if (!hasTrait(input, "draws")) return input;
-  const { attachment, by } = plan;
   const [column] = by === undefined ? [] : columnsIn([analyzeExpression(by, contextOf(input.schema))]);
   return { ...narrowed(input, input.schema), fixes: { attachment, column } };
 }

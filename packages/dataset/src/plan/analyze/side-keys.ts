@@ -24,7 +24,6 @@ export function withSideKeys(node: PlanNode, analysis: PlanAnalysis, depth: numb
     case "sort":
     case "limit":
     case "sample":
-    case "fixed":
     case "withColumns":
     case "rename":
     case "drop":
