@@ -59,7 +59,7 @@ export interface TaskMemory {
 
 /** Output of a task: rows in slices, one for each task that reads them, or one for the driver. */
 export interface TaskOutput {
-  /** The rows, one array for each reader. */
+  /** The rows, one array for each reader. A hole counts as an empty array, and costs no time. */
   readonly slices: readonly (readonly unknown[])[];
   /** The number of rows to report, including emitted ones. `rowsWanted` counts these. */
   readonly rowCount: number;

@@ -1,6 +1,7 @@
 import { closeSync, mkdirSync, openSync, rmSync, writeSync } from "node:fs";
 import { dirname } from "node:path";
 import { constants, crc32, zstdCompressSync } from "node:zlib";
+import { filledSlices, fromBlockLists, type SlicedBlocks } from "../core/sliced-blocks.ts";
 import type { TaskMemory } from "../core/task.ts";
 import { RuntimeError } from "../runtime-error.ts";
 import { withWriter, type ByteWriter } from "../codec/byte-buffer.ts";
@@ -36,8 +37,8 @@ export interface AttemptBlocks {
   readonly memory: TaskMemory;
   /** Returns the size of the rows that the task has spilled. */
   spilledBytes(): number;
-  /** Writes the last slices. Returns the blocks of each slice, in the order in which they were written. */
-  finish(slices: readonly (readonly unknown[])[]): StoredBlock[][];
+  /** Writes the last slices. Returns all blocks of the attempt. */
+  finish(slices: readonly (readonly unknown[])[]): SlicedBlocks<StoredBlock>;
   /** Closes the files and deletes the task's spilled rows. */
   close(): void;
 }
@@ -52,24 +53,27 @@ export function openAttemptBlocks(place: AttemptPlace, onFolder?: () => void): A
   };
   const output = lazyFile(spillPath, prepare);
   const scratch = lazyFile(scratchPathOf(spillPath), prepare);
+  /** It has a hole for each empty slice. */
   const blocksOfSlices: StoredBlock[][] = [];
+  let sliceCount = 0;
 
-  const store = (slices: readonly (readonly unknown[])[]): readonly (StoredBlock | undefined)[] =>
+  const store = (slices: readonly (readonly unknown[])[]): readonly StoredBlock[] =>
     withWriter((writer) => {
       const packed = packRows(writer, slices);
-      const bytes = packed.parts.reduce((sum, part) => sum + (part?.length ?? 0), 0);
+      const bytes = packed.parts.reduce((sum, part) => sum + part.length, 0);
       if (bytes === 0) return [];
       if (budget !== undefined && reserve(budget, bytes)) return shared(packed);
       return output.append(codec === undefined ? packed : smaller(packed));
     });
 
   const emit = (slices: readonly (readonly unknown[])[]): void => {
-    const blocks = store(slices);
-    slices.forEach((_, index) => {
-      const own = (blocksOfSlices[index] ??= []);
-      const block = blocks[index];
-      if (block !== undefined) own.push(block);
-    });
+    const filled = filledSlices(slices);
+    sliceCount = Math.max(sliceCount, filled.sliceCount);
+    for (const [position, block] of store(filled.blocks).entries()) {
+      const slice = filled.sliceIndexes[position] as number;
+      blocksOfSlices[slice] ??= [];
+      blocksOfSlices[slice].push(block);
+    }
   };
 
   return {
@@ -80,14 +84,14 @@ export function openAttemptBlocks(place: AttemptPlace, onFolder?: () => void): A
       },
       emit,
       spill(rows) {
-        const [block] = withWriter((writer) => scratch.append(packRows(writer, [rows])));
+        const [block] = withWriter((writer) => scratch.append(packRows(writer, rows.length === 0 ? [] : [rows])));
         return readerOf(block);
       },
     },
     spilledBytes: () => scratch.length(),
     finish(slices) {
       emit(slices);
-      return blocksOfSlices;
+      return { ...fromBlockLists(blocksOfSlices), sliceCount };
     },
     close() {
       output.close();
@@ -119,7 +123,6 @@ function smaller({ bytes, parts }: Packed): Packed {
     return { offset: offset - one.length, length: one.length, codec };
   };
   const smallerParts = parts.map((part) => {
-    if (part === undefined) return undefined;
     const whole = Buffer.from(bytes.buffer, bytes.byteOffset + part.offset, part.length);
     if (whole.length < smallBytes) return add(whole, undefined);
     const compressed = zstdCompressSync(whole, fast);
@@ -131,8 +134,7 @@ function smaller({ bytes, parts }: Packed): Packed {
 /** Encoded slices in one buffer. */
 interface Packed {
   readonly bytes: Uint8Array;
-  /** undefined: the slice has no rows. */
-  readonly parts: readonly (Part | undefined)[];
+  readonly parts: readonly Part[];
 }
 
 interface Part {
@@ -141,10 +143,9 @@ interface Part {
   readonly codec?: BlockCodec | undefined;
 }
 
-/** Encodes slices one after another. Empty ones need no part, but keep their position. */
+/** Encodes slices one after another. */
 function packRows(writer: ByteWriter, slices: readonly (readonly unknown[])[]): Packed {
-  const parts = slices.map((rows): Part | undefined => {
-    if (rows.length === 0) return undefined;
+  const parts = slices.map((rows): Part => {
     writer.pad();
     const offset = writer.length;
     writeRows(writer, rows);
@@ -154,10 +155,10 @@ function packRows(writer: ByteWriter, slices: readonly (readonly unknown[])[]): 
 }
 
 /** Copies all parts into one shared buffer, because thousands of small buffers would each take a page. */
-function shared({ bytes, parts }: Packed): (StoredBlock | undefined)[] {
+function shared({ bytes, parts }: Packed): StoredBlock[] {
   const buffer = new SharedArrayBuffer(bytes.length);
   new Uint8Array(buffer).set(bytes);
-  return parts.map((part) => part && new Uint8Array(buffer, part.offset, part.length));
+  return parts.map((part) => new Uint8Array(buffer, part.offset, part.length));
 }
 
 /**
@@ -177,7 +178,7 @@ function makeFolder(folder: string): void {
 interface LazyFile {
   readonly path: string;
   length(): number;
-  append(packed: Packed): (SpilledBlock | undefined)[];
+  append(packed: Packed): SpilledBlock[];
   /** Returns true if the file was created. */
   close(): boolean;
 }
@@ -201,7 +202,6 @@ function lazyFile(path: string, prepare: () => void): LazyFile {
       const start = length;
       length += bytes.length;
       return parts.map((part) => {
-        if (part === undefined) return undefined;
         const { offset, codec } = part;
         const checksum = crc32(bytes.subarray(offset, offset + part.length));
         return { path, offset: start + offset, bytes: part.length, crc32: checksum, ...(codec && { codec }) };

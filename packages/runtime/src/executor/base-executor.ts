@@ -52,7 +52,7 @@ export function createExecutorFrom<Block, Code>(parts: ExecutorParts<Block, Code
   let jobCount = 0;
   parts.watchBlocks?.((isGone) =>
     forgetLost(kept, isGone, (key, outputs) => {
-      parts.drop(outputs.flatMap(({ slices }) => slices.flat()).filter((block) => !isGone(block)));
+      parts.drop(outputs.flatMap(({ slices }) => slices.blocks).filter((block) => !isGone(block)));
       emitter.emit("keptLost", { key, atMs: performance.now() });
     }),
   );
@@ -85,7 +85,7 @@ export function createExecutorFrom<Block, Code>(parts: ExecutorParts<Block, Code
       }
     },
     release(key) {
-      for (const { slices } of kept.get(key) ?? []) parts.drop(slices.flat());
+      for (const { slices } of kept.get(key) ?? []) parts.drop(slices.blocks);
       kept.delete(key);
     },
     close: (options?: CloseOptions) => callLoop.work.close(options, end),
@@ -100,7 +100,7 @@ export function forgetLost<Block>(
   onLost: (key: string, outputs: readonly AttemptOutput<Block>[]) => void,
 ): void {
   for (const [key, outputs] of kept) {
-    if (!outputs.some(({ slices }) => slices.flat().some(isGone))) continue;
+    if (!outputs.some(({ slices }) => slices.blocks.some(isGone))) continue;
     kept.delete(key);
     onLost(key, outputs);
   }

@@ -6,6 +6,7 @@ import type { CallTimes } from "../calls/call-times.ts";
 import { createInProcessCalls } from "../calls/in-process-calls.ts";
 import { checkClosuresWherePossible } from "../shipping/closure/check-where-possible.ts";
 import type { AnyFunction, JobGraph, TaskAttempt } from "../core/job.ts";
+import { filledSlices, type SlicedBlocks } from "../core/sliced-blocks.ts";
 import { checkLogger } from "../logger.ts";
 import { RuntimeError } from "../runtime-error.ts";
 import { openAttemptBlocks } from "./attempt-blocks.ts";
@@ -104,8 +105,7 @@ function openLane(job: JobGraph, store: BlockStore, state: InProcessState): Lane
       inputs: inputs.map((blocks) => readingBlocks(blocks, rowsOf)),
       checkpoint,
     });
-    const slices =
-      stage.keepIn === "disk" ? writeSlices(output.slices, task, store) : output.slices.map((rows) => [rows]);
+    const slices = stage.keepIn === "disk" ? writeSlices(output.slices, task, store) : filledSlices(output.slices);
     return { slices, rowCount: output.rowCount, sliceRows: output.sliceRows, notes: output.notes ?? [] };
   };
 
@@ -139,12 +139,11 @@ function writeSlices(
   slices: readonly (readonly unknown[])[],
   { stage, partition, attempt }: TaskAttempt,
   store: BlockStore,
-): SpilledBlock[][] {
+): SlicedBlocks<SpilledBlock> {
   const blocks = openAttemptBlocks(store.place(`${stage}.${partition}.${attempt}`, "disk"), store.claim);
   try {
-    return blocks
-      .finish(slices)
-      .map((own) => own.filter((block): block is SpilledBlock => !(block instanceof Uint8Array)));
+    // A place on disk has no budget for blocks in memory.
+    return blocks.finish(slices) as SlicedBlocks<SpilledBlock>;
   } finally {
     blocks.close();
   }

@@ -1,12 +1,12 @@
 import type { TaskMeasures } from "../core/job-events.ts";
 import type { TaskAttempt } from "../core/job.ts";
 import type { Launch } from "../core/scheduler.ts";
+import type { SlicedBlocks } from "../core/sliced-blocks.ts";
 import type { TaskNote } from "../core/task.ts";
 
 /** Output of one attempt. */
 export interface AttemptOutput<Block> {
-  /** Blocks of each slice, in the order of their rows. */
-  readonly slices: readonly (readonly Block[])[];
+  readonly slices: SlicedBlocks<Block>;
   readonly rowCount: number;
   /** Row counts by slice, if the task reported them. */
   readonly sliceRows?: readonly number[] | undefined;

@@ -20,6 +20,7 @@ import {
   type SchedulerOutcome,
   type SpeculationOptions,
 } from "../core/scheduler.ts";
+import { blocksOfSlice, groupBySlice } from "../core/sliced-blocks.ts";
 import type { TaskNote } from "../core/task.ts";
 import { RuntimeError } from "../runtime-error.ts";
 import type { JobResult, RunOptions } from "./executor.ts";
@@ -97,6 +98,8 @@ class JobLoop<Block, R> {
   /** Outputs by stage and partition. A stage's entry is dropped once every stage that reads it has finished. */
   readonly #outputs: (AttemptOutput<Block> | undefined)[][];
   readonly #kept: ReadonlyMap<string, readonly AttemptOutput<Block>[]>;
+  /** The blocks of outputs by slice, so that a task need not look at every output. Cleared when outputs are lost or dropped. */
+  readonly #blocksBySlice: Map<number | string, ReadonlyMap<number, readonly Block[]>> = new Map();
   /** By stage and partition, so that their order does not depend on which task ended first. */
   readonly #notes: (readonly TaskNote[])[][] = [];
   /** How the slices of each stage are divided. Set when the stage starts. */
@@ -228,7 +231,7 @@ class JobLoop<Block, R> {
   }
 
   #onSuccess({ stage, partition, attempt }: TaskAttempt, output: AttemptOutput<Block>): void {
-    const dropped = output.slices.flat();
+    const dropped = output.slices.blocks;
     if (this.#isOver) return this.#lane.drop(dropped);
     const task = { stage, partition, attempt };
     const tooMany = this.#tooManyRows(task, output);
@@ -301,14 +304,15 @@ class JobLoop<Block, R> {
   #onGone(isGone: (block: Block) => boolean): void {
     if (this.#isOver) return;
     const lostKey = this.#readKeys().find((key) =>
-      this.#kept.get(key)?.some(({ slices }) => slices.flat().some(isGone)),
+      this.#kept.get(key)?.some(({ slices }) => slices.blocks.some(isGone)),
     );
     if (lostKey !== undefined) return this.#cancel(keptLost(lostKey));
     const outputs = this.#outputs.flatMap((ofStage, stage) =>
       ofStage.flatMap((output, partition) => {
-        if (output === undefined || !output.slices.flat().some(isGone)) return [];
+        if (output === undefined || !output.slices.blocks.some(isGone)) return [];
         ofStage[partition] = undefined;
-        this.#lane.drop(output.slices.flat().filter((block) => !isGone(block)));
+        this.#blocksBySlice.delete(stage);
+        this.#lane.drop(output.slices.blocks.filter((block) => !isGone(block)));
         return [{ stage, partition }];
       }),
     );
@@ -353,7 +357,7 @@ class JobLoop<Block, R> {
     const { divided, share } = this.#dividedOf(task);
     const { sharesMax = 1 } = stage.division ?? {};
     return stage.inputs.map((input, index) => {
-      if (input.kind === "all") return this.#outputsOf(input.from).flatMap((output) => output.slices.flat());
+      if (input.kind === "all") return this.#outputsOf(input.from).flatMap((output) => output.slices.blocks);
       const place = Math.floor(task.partition / sharesMax) - (input.first ?? 0);
       switch (input.kind) {
         case "rows": {
@@ -363,22 +367,28 @@ class JobLoop<Block, R> {
         case "listed": {
           const list = input.lists[place];
           if (list === undefined) return noBlocks;
-          const outputs = this.#outputsOf(input.from);
-          return list.flatMap((partition) => outputs[partition]?.slices.flat() ?? []);
+          const outputs = "kept" in input.from ? this.#outputsOf(input.from) : (this.#outputs[input.from.stage] ?? []);
+          return list.flatMap((partition) => {
+            const output = outputs[partition];
+            assert(output !== undefined || partition >= outputs.length, "a task starts when its inputs are complete");
+            return output?.slices.blocks ?? [];
+          });
         }
         case "slice": {
           if (place < 0 || place >= input.sliceCount) return noBlocks;
-          const all = this.#outputsOf(input.from);
-          const own = divided?.input === index ? all.slice(divided.cuts[share], divided.cuts[share + 1]) : all;
-          return own.flatMap((output) => {
-            if (output === noOutput) return [];
-            const blocks = output.slices[place];
-            assert(blocks !== undefined, "a stage writes one slice for each partition of the stage that reads it");
-            return blocks;
-          });
+          if (divided?.input !== index) return this.#slicesOf(input.from).get(place) ?? noBlocks;
+          const own = this.#outputsOf(input.from).slice(divided.cuts[share], divided.cuts[share + 1]);
+          return own.flatMap(({ slices }) => blocksOfSlice(slices, place));
         }
       }
     });
+  }
+
+  #slicesOf(from: OutputSource): ReadonlyMap<number, readonly Block[]> {
+    const name = "kept" in from ? from.kept : from.stage;
+    const grouped = this.#blocksBySlice.get(name) ?? groupBySlice(this.#outputsOf(from).map(({ slices }) => slices));
+    this.#blocksBySlice.set(name, grouped);
+    return grouped;
   }
 
   #outputsOf(source: OutputSource): readonly AttemptOutput<Block>[] {
@@ -404,7 +414,7 @@ class JobLoop<Block, R> {
     const stage = this.#job.stages[stageId];
     if (stage?.keepAs === undefined) return;
     const outputs = this.#outputsOf({ stage: stageId });
-    const isInMemory = outputs.every(({ slices }) => slices.flat().every((block) => this.#lane.isInMemory(block)));
+    const isInMemory = outputs.every(({ slices }) => slices.blocks.every((block) => this.#lane.isInMemory(block)));
     if (stage.keepIn !== "memory" || isInMemory) this.#keepingStages.add(stageId);
   }
 
@@ -435,8 +445,9 @@ class JobLoop<Block, R> {
   }
 
   #dropOutputs(stageId: number): void {
-    for (const output of this.#outputs[stageId] ?? []) this.#lane.drop(output?.slices.flat() ?? []);
+    for (const output of this.#outputs[stageId] ?? []) this.#lane.drop(output?.slices.blocks ?? []);
     this.#outputs[stageId] = [];
+    this.#blocksBySlice.delete(stageId);
   }
 
   #finish(outcome: SchedulerOutcome): void {
@@ -455,13 +466,17 @@ class JobLoop<Block, R> {
 
   #collect(): JobOutputs<R> {
     const last = (this.#outputs.at(-1) ?? []).filter((output) => output !== noOutput);
-    const results = last.map((output) => this.#run.read(output?.slices[0] ?? []));
+    const results = last.map((output) => this.#run.read(blocksOfSlice((output ?? noOutput).slices, 0)));
     return { results, notes: this.#notes.flat(2), kept: this.#keepOutputs(), stages: this.#reports };
   }
 }
 
 /** Output of a task that did not run because other tasks read all of its slice. */
-const noOutput: AttemptOutput<never> = { slices: [], rowCount: 0, notes: [] };
+const noOutput: AttemptOutput<never> = {
+  slices: { sliceCount: 0, blocks: [], sliceIndexes: [] },
+  rowCount: 0,
+  notes: [],
+};
 
 /** Shared, because a task of a wide union reads nothing from most inputs of its stage. */
 const noBlocks: readonly never[] = [];

@@ -5,6 +5,7 @@ import type { CapturedValues } from "../shipping/closure/template.ts";
 import { flatten, unflatten, type Flattened, type FlatValue } from "../codec/flat-values.ts";
 import { checkTravels } from "../codec/serialized-values.ts";
 import { withBuffers, type WithBuffers } from "./keep-buffers.ts";
+import type { SlicedBlocks } from "../core/sliced-blocks.ts";
 import type { TaskNote } from "../core/task.ts";
 import type { AnnouncedFunction, AnnouncedStage } from "./announcement.ts";
 import type { AttemptPlace } from "./attempt-blocks.ts";
@@ -103,7 +104,7 @@ export type SentAnswer =
 
 export interface DoneMessage {
   readonly kind: "done";
-  readonly slices: readonly (readonly StoredBlock[])[];
+  readonly slices: SlicedBlocks<StoredBlock>;
   readonly rowCount: number;
   readonly sliceRows: readonly number[] | undefined;
   readonly notes: readonly TaskNote[];

@@ -11,6 +11,7 @@ import { createBlockStore, type BlockStore } from "./block-store.ts";
 import type { Executor } from "./executor.ts";
 import type { AttemptOutput, Lane } from "./lane.ts";
 import { readBlock, shareBytes, shareRows, type StoredBlock } from "./stored-block.ts";
+import { taskBudget } from "./task-budget.ts";
 import { createThreadPool, type ThreadPool, type ThreadPoolOptions } from "./thread-pool.ts";
 import { reviveError } from "./portable-error.ts";
 import { processMemoryBytes, defaultThreadCount, mainBytes, threadBytes } from "./process-memory.ts";
@@ -54,8 +55,9 @@ export interface ThreadExecutorOptions extends StateOptions {
    */
   readonly memoryBytesMax?: number;
   /**
-   * Limit of the JavaScript heap of each thread, at least 16 MiB. A task that needs more fails, and its thread is
-   * replaced. Default: V8's own limit, some gigabytes. In a container with less memory than the machine, the main
+   * Limit of the JavaScript heap of each thread, at least 16 MiB. Sorts and groups spill to stay within it. A task that
+   * needs more fails, and its thread is replaced.
+   * Default: V8's own limit, some gigabytes. In a container with less memory than the machine, the main
    * thread and the others share it equally.
    */
   readonly heapBytesMax?: number;
@@ -95,9 +97,10 @@ export function openThreadParts(
   checkNumber("heapBytesMax", heapBytesMax ?? Infinity, kinds.lenient(kinds.number(heapBytesMin)), invalidArgument);
   const state = threadStateOf(options);
   const watch = createStateWatch({ ...state, isRemote: false });
+  const preferredBytes = Math.min(workBytesMax, memoryBytesMax / (workShare * threadsMax));
   const store = createBlockStore({
     memoryBytesMax,
-    workBytesMax: Math.min(workBytesMax, Math.floor(memoryBytesMax / (workShare * threadsMax))),
+    workBytesMax: taskBudget({ preferredBytes, heapBytesMax }),
     spillDirectory: options.spillDirectory ?? tmpdir(),
   });
   const pool = createThreadPool({

@@ -78,7 +78,7 @@ export function openHostedTasks(place: { readonly spillPath: string; readonly wo
       const own = openAttemptBlocks(place);
       const finish: AttemptBlocks["finish"] = (slices) => {
         emit(slices);
-        return [];
+        return own.finish([]);
       };
       const blocks = { ...own, memory: { ...own.memory, emit }, finish };
       // The scheduler cancels a task by killing its process.

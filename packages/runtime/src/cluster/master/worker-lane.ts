@@ -2,6 +2,7 @@ import { assert, withoutCode } from "@tutti/stdx";
 import { processClock, type Clock } from "../../clock.ts";
 import type { TaskAttempt } from "../../core/job.ts";
 import type { Launch } from "../../core/scheduler.ts";
+import { blocksOfSlice } from "../../core/sliced-blocks.ts";
 import { reviveError } from "../../executor/portable-error.ts";
 import type { AttemptOutput, Lane } from "../../executor/lane.ts";
 import { unpackedBlock } from "../../executor/stored-block.ts";
@@ -17,6 +18,7 @@ import {
   type TaskDone,
   type WorkerAnswer,
 } from "../wire/messages.ts";
+import { readSlices } from "../wire/sent-slices.ts";
 import { AttemptStopper } from "./attempt-stopper.ts";
 import { heldBy, type WorkerHandle } from "./worker-handle.ts";
 import type { InheritedTask, WorkerPool } from "./worker-pool.ts";
@@ -233,13 +235,14 @@ export async function outputOf(
   done: TaskDone,
   isResult: boolean,
 ): Promise<AttemptOutput<ClusterBlock>> {
-  const { kind: _, id: task, slices: written, rowCount, sliceRows, notes, ...measured } = done;
+  const { kind: _, id: task, slices: __, rowCount, sliceRows, notes, ...measured } = done;
+  const written = readSlices(done);
   const bytesOf = (ranges: readonly { bytes: number }[]): number => ranges.reduce((sum, one) => sum + one.bytes, 0);
-  const outputBytes = bytesOf(written.flat());
+  const outputBytes = bytesOf(written.blocks);
   const rest = { task, rowCount, sliceRows, notes, measures: { ...measured, outputBytes }, worker: worker.id };
-  const held = written.map((own) => own.map((range) => heldBy(worker, range)));
-  const [ranges] = written;
-  if (!isResult || ranges === undefined) return { ...rest, slices: held };
+  const held = written.blocks.map((range) => heldBy(worker, range));
+  const ranges = isResult ? blocksOfSlice(written, 0) : [];
+  if (ranges.length === 0) return { ...rest, slices: { ...written, blocks: held } };
   const bytes = new Uint8Array(bytesOf(ranges));
   let length = 0;
   const problem = await worker.channel.fetch(ranges, (chunk) => {
@@ -252,7 +255,7 @@ export async function outputOf(
     offset += range.bytes;
     return { kind: "inline", bytes: unpackedBlock(bytes.subarray(offset - range.bytes, offset), range.codec) };
   });
-  return { ...rest, slices: [result, ...held.slice(1)] };
+  return { ...rest, slices: { ...written, blocks: [...result, ...held.slice(result.length)] } };
 }
 
 function localBytesOf(inputs: Inputs): ReadonlyMap<string, number> {

@@ -5,6 +5,7 @@ import type { BatchPlace } from "../../calls/batch-leases.ts";
 import type { CallNote } from "../../calls/call-notes.ts";
 import type { Bundle } from "../../shipping/project/bundle.ts";
 import type { TaskMeasures } from "../../core/job-events.ts";
+import type { SlicedBlocks } from "../../core/sliced-blocks.ts";
 import type { TaskNote } from "../../core/task.ts";
 import type { AnnouncedFunction, AnnouncedStage } from "../../executor/announcement.ts";
 import type { BlockCodec } from "../../executor/stored-block.ts";
@@ -134,7 +135,8 @@ export interface Registration {
 export interface TaskDone extends Omit<TaskMeasures, "outputBytes"> {
   readonly kind: "done";
   readonly id: string;
-  readonly slices: readonly (readonly FileRange[])[];
+  /** Releases up to 0.1.6 send and expect a list for each slice. */
+  readonly slices: SlicedBlocks<FileRange> | readonly (readonly FileRange[])[];
   readonly rowCount: number;
   readonly sliceRows?: readonly number[] | undefined;
   readonly notes: readonly TaskNote[];

@@ -20,6 +20,7 @@ import { withParsedAddresses } from "../wire/address-options.ts";
 import { type CoordOptions, sessionNames } from "../coordination/coord-place.ts";
 import { processMemoryBytes, defaultThreadCount } from "../../executor/process-memory.ts";
 import type { BlockCodec } from "../../executor/stored-block.ts";
+import { taskBudget } from "../../executor/task-budget.ts";
 import { invalidArgument, RuntimeError } from "../../runtime-error.ts";
 
 export const workerOptionNames: OptionNames<WorkerSettings & CoordOptions & { readonly master: ClusterAddress }> = {
@@ -93,7 +94,10 @@ export interface WorkerSettings extends ClusterSecurity {
    * Default: true.
    */
   readonly readsNeighborFiles?: boolean;
-  /** Bytes that one task may hold while it works. Default: an eighth of the memory, divided by the slots. */
+  /**
+   * Encoded size of the rows that one task may hold before it spills. Default: 1/32 of `heapBytesMax`, or of a slot's share of
+   * `memoryBytesMax` if that is less.
+   */
   readonly workBytesMax?: number;
   /**
    * Heap limit of one task. A task that needs more fails, and the worker goes on. Default: four fifths of the memory,
@@ -141,7 +145,6 @@ type WorkerLimits = Required<Pick<WorkerSettings, "slotCount" | "workBytesMax" |
 export function limitsOf(options: WorkerSettings): WorkerLimits {
   const slotCount = options.slotCount ?? defaultThreadCount();
   const processBytes = processMemoryBytes();
-  const workBytesMax = options.workBytesMax ?? Math.floor(processBytes / 8 / slotCount);
   const memoryBytesMax = options.memoryBytesMax ?? Math.floor((processBytes * 4) / 5);
   checkNumber("memoryBytesMax", memoryBytesMax, kinds.lenient(kinds.number(memoryBytesMin)), invalidArgument);
   // V8 collects garbage later in a larger heap, so a heap above the limit of the process ends tasks that would fit.
@@ -151,5 +154,7 @@ export function limitsOf(options: WorkerSettings): WorkerLimits {
     const what = `heapBytesMax (--heap) should be at most memoryBytesMax (--memory), got ${heapBytesMax} and ${memoryBytesMax}`;
     warnOnce("TUTTI_PERFORMANCE", `startWorker: ${what}; tasks fail with out-of-memory before they fill their heap`);
   }
+  const workBytesMax =
+    options.workBytesMax ?? taskBudget({ heapBytesMax, processBytesMax: memoryBytesMax / slotCount });
   return { slotCount, workBytesMax, heapBytesMax, memoryBytesMax };
 }

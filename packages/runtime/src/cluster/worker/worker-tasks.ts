@@ -23,6 +23,7 @@ import {
   type ToWorker,
   type WorkerAnswer,
 } from "../wire/messages.ts";
+import { readSlices } from "../wire/sent-slices.ts";
 import { watchMemory, type MemoryWatch } from "./memory-watch.ts";
 import { createTaskTurns, type TaskTurn, type TaskTurns } from "./task-turns.ts";
 import { newSharedWord } from "../../executor/thread-words.ts";
@@ -178,7 +179,7 @@ export class WorkerTasks {
     for (const id of this.#running.keys()) this.#stop(id);
     await this.#pool.close();
     await this.#code.close();
-    const files = [...this.#held.values()].flatMap(({ slices }) => slices.flat().slice(0, 1));
+    const files = [...this.#held.values()].flatMap((done) => readSlices(done).blocks.slice(0, 1));
     this.#held.clear();
     for (const { file } of files) this.#removeFile(file);
   }
@@ -329,10 +330,10 @@ export class WorkerTasks {
 
   #dropStages(stageKeys: ReadonlySet<string | undefined>): void {
     for (const id of [...this.#running.keys()]) if (stageKeys.has(stageKeyOf(id))) this.#stop(id);
-    for (const [id, { slices }] of [...this.#held]) {
+    for (const [id, done] of [...this.#held]) {
       if (!stageKeys.has(stageKeyOf(id))) continue;
       this.#held.delete(id);
-      for (const { file } of slices.flat().slice(0, 1)) this.#removeFile(file);
+      for (const { file } of readSlices(done).blocks.slice(0, 1)) this.#removeFile(file);
     }
   }
 }
@@ -346,7 +347,7 @@ function doneOf({ id, inputs }: Extract<ToWorker, { kind: "task" }>, end: DoneMe
   return {
     kind: "done",
     id,
-    slices: slices.map(rangesOf),
+    slices: { ...slices, blocks: rangesOf(slices.blocks) },
     rowCount,
     sliceRows,
     notes,

@@ -124,7 +124,9 @@ function* readInput(place: InputPlace, partition: number): Generator<readonly un
 
 function emitBlocks(slices: TaskOutput["slices"], output: Schema | undefined): void {
   const send = (parts: readonly Uint8Array[]): void => sendToJar({ kind: "block" }, parts);
-  for (const [slice, rows] of slices.entries()) {
+  // The array may have holes.
+  for (const [name, rows] of Object.entries(slices)) {
+    const slice = Number(name);
     if (output !== undefined && slice === typedSlice)
       for (const batch of rows) send(encodeTypedBlock(batch as ColumnBatch, output));
     else for (const part of cutIntoBlocks(rows)) send([blockHead(slice, part.length), encodeRows(part)]);
