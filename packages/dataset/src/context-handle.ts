@@ -16,6 +16,7 @@ import type { FrameSource } from "./frame/session/frame-source.ts";
 import { QueryMonitor } from "./frame/session/query-monitor.ts";
 import { createAccumulator } from "./rdd/accumulator.ts";
 import { createHandle, createRdd } from "./rdd/create-rdd.ts";
+import { RddCaches } from "./rdd/rdd-caches.ts";
 import { cutRange } from "./rdd/number-range.ts";
 import { checkRdd, RddHandle, type JobRunner, type RddHost } from "./rdd/rdd-handle.ts";
 import { checkPartitionOptions, partitionAliases } from "./rdd/rdd-options.ts";
@@ -81,6 +82,7 @@ export function assembleContext(
   const monitor = new QueryMonitor(executor.events, logger);
   const contextKey = randomUuid();
   let keyCount = 0;
+  const kept = new Map<string, number>();
   const host: RddHost = {
     module: workerModule,
     warnings: parts.warnings,
@@ -88,7 +90,9 @@ export function assembleContext(
       parts.checkOpen();
       return executor;
     },
-    kept: new Map(),
+    kept,
+    caches: new RddCaches(kept),
+    hasOldWorkers: false,
     accumulators,
     locator,
     planParquetRanges,

@@ -1,4 +1,4 @@
-import { declareReading } from "@tutti/runtime";
+import { declareReading, type AnyFunction } from "@tutti/runtime";
 import { assert, createPrng, mixSeed } from "@tutti/stdx";
 import { runChanging } from "../base/run-changing.ts";
 import { checkCount, checkFunction, checkPlainData, checkSeed } from "../base/check-argument.ts";
@@ -8,7 +8,7 @@ import { withLocator, locate } from "../files/location.ts";
 import { partName, writeDirectory } from "../files/output-directory.ts";
 import { jsonOf } from "../formats/text/json-text.ts";
 import type { Struct } from "../frame/columns/schema.ts";
-import type { ActionOptions, Histogram, RddCollectOptions, SavedFiles } from "./actions.ts";
+import type { ActionOptions, Histogram, RddCollectOptions, RddSaveOptions, SavedFiles } from "./actions.ts";
 import { addToSketch, emptySketch, estimateDistinct, mergeSketches } from "./distinct-sketch.ts";
 import { holdsParts } from "./holds-parts.ts";
 import { binOf, boundsOf, checkBounds } from "./histogram.ts";
@@ -16,8 +16,10 @@ import { canonicalKey } from "./key.ts";
 import { drawLineage, sourcesOf } from "./lineage.ts";
 import { PairTransformationsHandle } from "./pair-transformations-handle.ts";
 import { pairChecks, pairError, type Pair } from "./pair.ts";
+import { PartitionReader } from "./partition-reader.ts";
+import type { Summary } from "./program.ts";
 import { countPartitions, planJob, type ActionSink } from "./plan-job.ts";
-import { checkActionOptions, checkCollectOptions } from "./rdd-options.ts";
+import { checkActionOptions, checkCollectOptions, checkSaveOptions } from "./rdd-options.ts";
 import { compareKeys } from "./shuffle/sort-order.ts";
 import { addToMoments, mergeMoments, noMoments, statisticsOf, type Moments, type Statistics } from "./statistics.ts";
 import { adoptParts, type WrittenPart } from "./adopt-parts.ts";
@@ -68,7 +70,7 @@ export class ActionsHandle extends PairTransformationsHandle {
 
   async *#iterate(options: ActionOptions): AsyncIterableIterator<unknown> {
     const { reusesSplits, kept } = this.host;
-    if (!reusesSplits && [...sourcesOf(this.lineage, (key) => kept.has(key))].some(({ kind }) => kind === "frame")) {
+    if (!reusesSplits && sourcesOf(this.lineage, (key) => kept.has(key)).some(({ kind }) => kind === "frame")) {
       const fixed = this.derive({ kind: "persist", input: this.lineage, key: this.host.newKey(), keepIn: "disk" });
       try {
         await fixed.count(options);
@@ -80,11 +82,15 @@ export class ActionsHandle extends PairTransformationsHandle {
     // All jobs read the same splits, because a frame may give its rows in another order each time.
     const planned = await this.planOptions("toLocalIterator", QueryScope.ofCaller(options.signal));
     const partitionCount = countPartitions(this.lineage, planned);
-    for (let partition = 0; partition < partitionCount; partition += 1) {
-      const only = this.derive({ kind: "partition", input: this.lineage, partition });
-      yield* (
-        await only.runJob("collect", { sink: { kind: "collect" }, options, splits: planned.splits })
-      ).partitions.flat();
+    const { warnings, caches } = this.host;
+    warnings.around(() => caches.noteAction(this.lineage));
+    const parts = { sink: { kind: "collect" }, options, splits: planned.splits } as const;
+    const reader = new PartitionReader(this.host, (select) => this.runJob("collect", { ...parts, select }), options);
+    try {
+      for (let partition = 0; partition < partitionCount; partition += 1)
+        yield* await warnings.around(() => reader.read(partition));
+    } finally {
+      reader.release();
     }
   }
 
@@ -125,7 +131,7 @@ export class ActionsHandle extends PairTransformationsHandle {
       const prng = createPrng(mixSeed(seed, index));
       return choose(elements.map((element) => [prng.nextUnit(), element]));
     });
-    const drawing = this.element("mapPartitions", draw);
+    const drawing = this.#summarized(draw, { kind: "draws", count, seed });
     const drawn = (await drawing.collect(checkActionOptions("takeSample", options))) as (readonly [number, unknown])[];
     return choose(drawn).map(([, element]) => element);
   }
@@ -179,9 +185,11 @@ export class ActionsHandle extends PairTransformationsHandle {
   async treeReduce(fn: Call, given?: ActionOptions): Promise<unknown> {
     const options = checkActionOptions("treeReduce", given);
     checkFunction("treeReduce", fn);
-    return await (
-      await this.#inFewer((rows) => (rows.length === 0 ? [] : [rows.reduce((left, right) => fn(left, right))]))
-    ).reduce(fn, options);
+    const parts = await this.#inFewer(
+      (rows) => (rows.length === 0 ? [] : [rows.reduce((left, right) => fn(left, right))]),
+      { kind: "reduce", fn },
+    );
+    return await parts.reduce(fn, options);
   }
 
   async treeAggregate(zero: unknown, { add, merge }: Aggregation, given?: ActionOptions): Promise<unknown> {
@@ -189,7 +197,11 @@ export class ActionsHandle extends PairTransformationsHandle {
     checkFunction("treeAggregate: add", add);
     checkFunction("treeAggregate: merge", merge);
     checkPlainData("treeAggregate", zero);
-    const parts = await this.#inFewer((rows) => [rows.reduce((sum, row) => add(sum, row), structuredClone(zero))]);
+    const parts = await this.#inFewer((rows) => [rows.reduce((sum, row) => add(sum, row), structuredClone(zero))], {
+      kind: "reduce",
+      fn: add,
+      initial: { value: zero },
+    });
     return await parts.fold(zero, merge, options);
   }
 
@@ -294,12 +306,8 @@ export class ActionsHandle extends PairTransformationsHandle {
     return await this.reduceByKey(fn).collectAsMap(checkActionOptions("reduceByKeyLocally", options));
   }
 
-  async saveAsTextFile(directory: string, options?: ActionOptions): Promise<SavedFiles> {
-    return await this.#save(
-      "saveAsTextFile",
-      { kind: "file", as: "text", directory },
-      checkActionOptions("saveAsTextFile", options),
-    );
+  async saveAsTextFile(directory: string, options?: RddSaveOptions): Promise<SavedFiles> {
+    return await this.#saveLines("saveAsTextFile", directory, options);
   }
 
   /** Like `saveAsTextFile`, with other names of the files. For other modules of this package. */
@@ -315,13 +323,9 @@ export class ActionsHandle extends PairTransformationsHandle {
     );
   }
 
-  async saveAsJson(directory: string, options?: ActionOptions): Promise<SavedFiles> {
+  async saveAsJson(directory: string, options?: RddSaveOptions): Promise<SavedFiles> {
     const lines = this.element("map", (element: unknown) => jsonOf(element));
-    return await lines.#save(
-      "saveAsJson",
-      { kind: "file", as: "text", directory },
-      checkActionOptions("saveAsJson", options),
-    );
+    return await lines.#saveLines("saveAsJson", directory, options);
   }
 
   async checkpoint(directory: string, options?: ActionOptions): Promise<this> {
@@ -338,13 +342,23 @@ export class ActionsHandle extends PairTransformationsHandle {
   }
 
   async toDebugString(): Promise<string> {
-    const { graph } = planJob(
+    const { graph, aligned } = planJob(
       this.lineage,
       { kind: "collect" },
       await this.planOptions("toDebugString", QueryScope.root()),
     );
-    const stages = graph.stages.map(({ id, name, partitionCount }) => `stage ${id} (${partitionCount} tasks): ${name}`);
+    const stages = this.skipShuffles(graph.stages, aligned).map(
+      ({ id, name, partitionCount }) => `stage ${id} (${partitionCount} tasks): ${name}`,
+    );
     return [drawLineage(this.lineage), "", ...stages].join("\n");
+  }
+
+  async #saveLines(name: string, directory: string, given: RddSaveOptions | undefined): Promise<SavedFiles> {
+    const { compression = "none", ...options } = checkSaveOptions(name, given);
+    const sink = { kind: "file", as: "text", directory } as const;
+    if (compression === "none") return await this.#save(name, sink, options);
+    const nameOf = (index: number): string => partName(index) + (compression === "gzip" ? ".gz" : ".zst");
+    return await this.#save(name, { ...sink, compression }, options, { nameOf });
   }
 
   async #save(
@@ -405,7 +419,7 @@ export class ActionsHandle extends PairTransformationsHandle {
       keyed.sort((left, right) => direction * compareKeys(left.key, right.key));
       return keyed.slice(0, count).map(({ row }) => row);
     };
-    return choose(await this.element("mapPartitions", choose).collect(options));
+    return choose(await this.#summarized(choose, { kind: "extremes", fn: key, count, direction }).collect(options));
   }
 
   async #someStats(operation: string, options: ActionOptions | undefined): Promise<Statistics> {
@@ -415,9 +429,16 @@ export class ActionsHandle extends PairTransformationsHandle {
   }
 
   /** Combines each partition into one row, and the rows into fewer partitions: the square root of their number. */
-  async #inFewer(combine: (rows: readonly unknown[]) => readonly unknown[]): Promise<this> {
+  async #inFewer(
+    combine: (rows: readonly unknown[]) => readonly unknown[],
+    summary: Summary<AnyFunction>,
+  ): Promise<this> {
     const partitionCount = Math.max(1, Math.ceil(Math.sqrt(await this.getNumPartitions())));
-    return this.element("mapPartitions", combine).coalesce(partitionCount);
+    return this.#summarized(combine, summary).coalesce(partitionCount);
+  }
+
+  #summarized(fn: AnyFunction, summary: Summary<AnyFunction>): this {
+    return this.derive({ kind: "mapPartitions", input: this.lineage, fn, summary });
   }
 }
 

@@ -18,6 +18,12 @@ export interface RddCollectOptions extends ActionOptions {
   readonly rowsMax?: number;
 }
 
+/** Options of `saveAsTextFile` and `saveAsJson`. */
+export interface RddSaveOptions extends ActionOptions {
+  /** Compresses each part file, and adds `.gz` or `.zst` to its name. `textFile` reads both. Default: `none`. */
+  readonly compression?: "none" | "gzip" | "zstd";
+}
+
 /** Result of a `save…` action. */
 export interface SavedFiles {
   /** The written directory. */
@@ -59,7 +65,8 @@ export interface Actions<T> {
    */
   collect(options?: RddCollectOptions): Promise<T[]>;
   /**
-   * Returns all elements in order. Runs one job per partition, so that only one partition is in memory.
+   * Returns all elements in order. Runs one job per partition, so that only one partition is in memory. Shuffles run once,
+   * and the executor keeps their output until the loop ends.
    * @param options `signal` and `timeoutMs`.
    * @throws `task-failed` if a function throws; `cannot-travel`, `canceled` or `timeout`.
    * @example
@@ -329,22 +336,22 @@ export interface Actions<T> {
    * Writes a directory with one part file per partition, one element per line, and `_SUCCESS`. Strings are written as
    * they are, arrays and objects as JSON. The directory must not exist. It appears only when it is complete.
    * @param directory The directory to create.
-   * @param options `signal` and `timeoutMs`.
+   * @param options `compression`, `signal` and `timeoutMs`.
    * @throws `output-exists` if the directory exists, `write-failed` if it cannot be written.
    * @example
    * await numbers.saveAsTextFile("lines");
    * await tutti.textFile("lines").collect(); // => ["1", "2", "3", "4"]
    */
-  saveAsTextFile(directory: string, options?: ActionOptions): Promise<SavedFiles>;
+  saveAsTextFile(directory: string, options?: RddSaveOptions): Promise<SavedFiles>;
   /**
    * Like `saveAsTextFile`, but writes all elements as JSON, strings too. bigints keep all digits.
    * @param directory The directory to create.
-   * @param options `signal` and `timeoutMs`.
+   * @param options `compression`, `signal` and `timeoutMs`.
    * @throws `output-exists` if the directory exists, `write-failed` if it cannot be written.
    * @example
    * (await pairs.saveAsJson("pairs")).rowCount; // => 3
    */
-  saveAsJson(directory: string, options?: ActionOptions): Promise<SavedFiles>;
+  saveAsJson(directory: string, options?: RddSaveOptions): Promise<SavedFiles>;
   /**
    * Like `saveAsTextFile`, but writes a binary format for `objectFile`. It keeps every value that can be sent to a
    * thread, and detects damage when it is read.

@@ -1,6 +1,7 @@
 import type { FrameJob } from "./frame-sink.ts";
 import { RddHandle } from "./rdd-handle.ts";
 import { DatasetError } from "../base/dataset-error.ts";
+import { onePartition } from "./one-partition.ts";
 import { planJob } from "./plan-job.ts";
 import type { Lineage } from "./lineage.ts";
 
@@ -21,9 +22,10 @@ export function frameJobOf(rdd: RddHandle): FrameJob | undefined {
       const input: Lineage = { kind: "persist", key, input: rdd.lineage, keepIn: "memory-and-disk" };
       // The plan must read the kept outputs even if they are lost, because they are not the elements of the RDD.
       const options = { name: "fetch", module: host.module, splits: new Map(), kept: new Map([[key, partition + 1]]) };
-      const { graph } = planJob({ kind: "partition", input, partition }, { kind: "collect" }, options);
+      const { graph } = planJob(input, { kind: "collect" }, options);
+      const stages = graph.stages.map((stage) => onePartition(stage, partition));
       try {
-        return (await executor.run(graph, { signal: scope.signal })).partitions.flat();
+        return (await executor.run({ ...graph, stages }, { signal: scope.signal })).partitions.flat();
       } catch (thrown) {
         throw DatasetError.from(thrown);
       }

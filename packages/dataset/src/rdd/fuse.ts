@@ -2,6 +2,7 @@ import type { AnyFunction } from "@tutti/runtime";
 import { DatasetError } from "../base/dataset-error.ts";
 import { shorten } from "../base/shorten.ts";
 import type { Copier } from "../plan/value-copier.ts";
+import { BatchGauge } from "./batch-gauge.ts";
 import { elementError } from "./element-error.ts";
 import { isComposite } from "./key.ts";
 import type { Combine, KeyedTable } from "./shuffle/keyed-table.ts";
@@ -18,8 +19,11 @@ export type LoopSink =
   | { readonly kind: "reduce"; readonly fn: AnyFunction; hasValue: boolean; value: unknown }
   | { readonly kind: "combine"; readonly combine: Combine; readonly table: KeyedTable };
 
-/** Sends a batch through all steps into the sink. */
-export type Loop = (batch: readonly unknown[]) => void;
+/**
+ * Sends a batch through all steps into the sink. Steps can produce far more than they get, so it yields whenever their rows fill a batch.
+ * The caller can then empty the sink.
+ */
+export type Loop = (batch: readonly unknown[]) => Generator<void>;
 
 export interface LoopParts {
   readonly steps: readonly ElementStep[];
@@ -37,7 +41,7 @@ export function createLoop(parts: LoopParts): Loop {
 }
 
 /** A generated loop that gets its sink with each call. */
-type SharedLoop = (batch: readonly unknown[], sink: LoopSink) => void;
+type SharedLoop = (batch: readonly unknown[], sink: LoopSink, gauge: BatchGauge) => Generator<void>;
 
 /**
  * Generated loops of each stage by their steps. The tasks of a stage share closures in a thread, so later tasks reuse
@@ -53,7 +57,8 @@ export function generateLoop({ steps, closures, sink }: LoopParts): Loop | undef
   const loop = loops.get(name) ?? compileLoop(steps, closures, sink.kind);
   if (loop === undefined) return undefined;
   loops.set(name, loop);
-  return (batch) => loop(batch, sink);
+  const gauge = new BatchGauge();
+  return (batch) => loop(batch, sink, gauge);
 }
 
 function compileLoop(
@@ -71,7 +76,7 @@ function compileLoop(
     throw thrown;
   }
   const fns = steps.map((step) => closures[step.fn]);
-  return make(fns, { elementError, listOf, pairError, isComposite });
+  return make(fns, { elementError, checkIterable, pairError, isComposite });
 }
 
 function codeOf(steps: readonly ElementStep[], sinkKind: LoopSink["kind"]): string {
@@ -89,9 +94,7 @@ function codeOf(steps: readonly ElementStep[], sinkKind: LoopSink["kind"]): stri
         body += `const ${next} = f${index}(${value});\n`;
         break;
       case "flatMap":
-        body += `const list${index} = listOf(f${index}(${value}));\n`;
-        body += `for (let i${index} = 0; i${index} < list${index}.length; i${index} += 1) {\n`;
-        body += `const ${next} = list${index}[i${index}];\n`;
+        body += `for (const ${next} of checkIterable(f${index}(${value}))) {\n`;
         close += "}";
         break;
       default:
@@ -99,34 +102,45 @@ function codeOf(steps: readonly ElementStep[], sinkKind: LoopSink["kind"]): stri
     }
     value = next;
   });
-  const { before, each, after } = sinkCode(sinkKind, value);
+  const { before, each, after, resume = "" } = sinkCode(sinkKind, value);
+  const pause = mayGrow(steps, sinkKind) ? `if (gauge.isFullWith(${value})) { yield; ${resume} }` : "";
   return `"use strict";
-const { elementError, listOf, pairError, isComposite } = helpers;
+const { elementError, checkIterable, pairError, isComposite } = helpers;
 ${steps.map((_, index) => `const f${index} = fns[${index}];`).join("\n")}
-return (batch, sink) => {
+return function* (batch, sink, gauge) {
+gauge.reset();
 ${before}
 let index = 0;
 try {
 for (; index < batch.length; index += 1) {
 const x = batch[index];
-${body}${each}${close}
+${body}${each}${pause}${close}
 }
 } catch (thrown) { throw elementError(thrown, batch[index]); }
 ${after}
 };`;
 }
 
+/** False if a batch can neither fill the memory nor produce rows without end. */
+function mayGrow(steps: readonly ElementStep[], sinkKind: LoopSink["kind"]): boolean {
+  const keepsRows = sinkKind === "push" || sinkKind === "combine";
+  return steps.some(({ kind }) => kind === "flatMap" || (kind === "map" && keepsRows));
+}
+
 interface SinkCode {
   readonly before: string;
   readonly each: string;
   readonly after: string;
+  /** Runs after a pause, during which the sink may have been emptied. */
+  readonly resume?: string;
 }
 
 function sinkCode(kind: LoopSink["kind"], value: string): SinkCode {
   switch (kind) {
     case "push":
       return {
-        before: "const rows = sink.rows, copy = sink.copy;",
+        before: "let rows = sink.rows; const copy = sink.copy;",
+        resume: "rows = sink.rows;",
         each: `rows.push(copy === undefined ? ${value} : copy(${value}));`,
         after: "",
       };
@@ -141,7 +155,8 @@ function sinkCode(kind: LoopSink["kind"], value: string): SinkCode {
     case "combine":
       return {
         before:
-          "const texts = sink.table.texts, values = texts.values, map = sink.table.primitives, combine = sink.combine, create = combine.create, merge = combine.merge;",
+          "let texts = sink.table.texts, values = texts.values; const map = sink.table.primitives, combine = sink.combine, create = combine.create, merge = combine.merge;",
+        resume: "texts = sink.table.texts; values = texts.values;",
         each: `const pair = ${value};
 if (!Array.isArray(pair)) throw pairError(pair);
 const key = pair[0];
@@ -160,27 +175,31 @@ else map.set(key, [key === 0 ? 0 : key, create === undefined ? pair[1] : create(
   }
 }
 
-/** Fallback without code generation: each step calls the next one. */
+/** Fallback without code generation, which interprets the steps. */
 export function chainLoop({ steps, closures, sink }: LoopParts): Loop {
-  const first = steps.reduceRight<Call>((next, step) => {
-    const fn = closures[step.fn] as Call;
-    switch (step.kind) {
-      case "map":
-        return (value) => next(fn(value));
-      case "filter":
-        return (value) => {
-          if (fn(value)) next(value);
-        };
-      case "flatMap":
-        return (value) => {
-          for (const one of listOf(fn(value))) next(one);
-        };
+  const gauge = mayGrow(steps, sink.kind) ? new BatchGauge() : undefined;
+  const take = sinkCall(sink);
+  function* run(row: unknown, firstStep: number): Generator<void> {
+    let value = row;
+    for (let index = firstStep; index < steps.length; index += 1) {
+      const { kind, fn } = steps[index] as ElementStep;
+      const call = closures[fn] as Call;
+      const made = call(value);
+      if (kind === "flatMap") {
+        for (const one of checkIterable(made)) yield* run(one, index + 1);
+        return;
+      }
+      if (kind === "map") value = made;
+      else if (!made) return;
     }
-  }, sinkCall(sink));
-  return (batch) => {
+    take(value);
+    if (gauge?.isFullWith(value) === true) yield;
+  }
+  return function* (batch) {
+    gauge?.reset();
     for (const element of batch) {
       try {
-        first(element);
+        yield* run(element, 0);
       } catch (thrown) {
         throw elementError(thrown, element);
       }
@@ -207,13 +226,10 @@ function sinkCall(sink: LoopSink): Call {
   }
 }
 
-/** Returns the result of a flatMap function as a list. A string is a list of characters, as in Spark. */
-export function listOf(made: unknown, method: string = "flatMap", copy?: Copier): readonly unknown[] {
-  if (Array.isArray(made)) return copy === undefined ? made : made.map(copy);
-  const isIterable =
-    (typeof made === "object" || typeof made === "string") && made !== null && Symbol.iterator in Object(made);
-  if (isIterable)
-    return copy === undefined ? [...(made as Iterable<unknown>)] : Array.from(made as Iterable<unknown>, copy);
+/** Returns the result of a flatMap function. A string is a list of characters, as in Spark. */
+export function checkIterable(made: unknown, method: string = "flatMap"): Iterable<unknown> {
+  if (Array.isArray(made) || typeof made === "string") return made as Iterable<unknown>;
+  if (typeof made === "object" && made !== null && Symbol.iterator in made) return made as Iterable<unknown>;
   throw new DatasetError(
     "invalid-argument",
     `${method}: the function must return an array or another iterable, got ${shorten(made)}`,

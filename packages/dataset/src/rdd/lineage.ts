@@ -5,6 +5,7 @@ import type { TableReads } from "../base/table-reads.ts";
 import type { Schema } from "../plan/data-type.ts";
 import type { FrameForm, FrameSplit } from "./frame-split.ts";
 import type { NumberRange } from "./number-range.ts";
+import type { Summary } from "./program.ts";
 
 /**
  * Describes how to compute an RDD. A lineage is frozen and lazy, and RDDs built on it share it. Creating it runs
@@ -46,6 +47,10 @@ export type NarrowNode =
       readonly kind: "map" | "filter" | "flatMap" | "mapPartitions" | "operate";
       readonly input: Lineage;
       readonly fn: AnyFunction;
+      /** True if each resulting pair has the key of its input pair. */
+      readonly keepsKeys?: true;
+      /** Only for `mapPartitions`. */
+      readonly summary?: Summary<AnyFunction>;
     }
   | {
       readonly kind: "sample";
@@ -60,8 +65,6 @@ export type NarrowNode =
   | { readonly kind: "union"; readonly inputs: readonly Lineage[] }
   | { readonly kind: "cartesian" | "zip"; readonly input: Lineage; readonly other: Lineage }
   | { readonly kind: "coalesce"; readonly input: Lineage; readonly partitionCount: number }
-  /** A single partition of the input. */
-  | { readonly kind: "partition"; readonly input: Lineage; readonly partition: number }
   /** Computed once. Later jobs read it from where the executor keeps it. */
   | {
       readonly kind: "persist";
@@ -110,19 +113,21 @@ function inputsOf(lineage: Lineage): readonly Lineage[] {
   return "input" in lineage ? [lineage.input] : [];
 }
 
-/** Returns the sources that a job reads. Persisted RDDs need no source. */
-export function sourcesOf(lineage: Lineage, isKept: (key: string) => boolean): ReadonlySet<SourceNode> {
-  const sources = new Set<SourceNode>();
+/** Returns the nodes that a job computes, and the persisted ones that it reads. */
+export function nodesOf(lineage: Lineage, isKept: (key: string) => boolean): readonly Lineage[] {
   const seen = new Set<Lineage>();
   const pending: Lineage[] = [lineage];
   for (let node = pending.pop(); node !== undefined; node = pending.pop()) {
-    if (seen.has(node) || (node.kind === "persist" && isKept(node.key))) continue;
+    if (seen.has(node)) continue;
     seen.add(node);
-    const inputs = inputsOf(node);
-    pending.push(...inputs);
-    if (isSource(node)) sources.add(node);
+    if (node.kind !== "persist" || !isKept(node.key)) pending.push(...inputsOf(node));
   }
-  return sources;
+  return [...seen];
+}
+
+/** Returns the sources that a job reads. Persisted RDDs need no source. */
+export function sourcesOf(lineage: Lineage, isKept: (key: string) => boolean): readonly SourceNode[] {
+  return nodesOf(lineage, isKept).filter(isSource);
 }
 
 function isSource(node: Lineage): node is SourceNode {

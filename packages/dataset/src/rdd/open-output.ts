@@ -1,19 +1,19 @@
-import { createHash } from "node:crypto";
 import type { TaskContext, TaskOutput } from "@tutti/runtime";
 import { showValue } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import { openFrameOutput } from "../embedded-engine.ts";
-import { openPartFile, type PartFile } from "../files/output-directory.ts";
 import { encodeBlock } from "../formats/object/object-blocks.ts";
 import { encodeLines } from "../formats/text/text-lines.ts";
 import { rowCopier, type Copier } from "../plan/value-copier.ts";
 import { executorOutput } from "./frame-sink.ts";
 import type { LoopSink } from "./fuse.ts";
-import { createKeyedTable, cutByKey, sliceByKey, type Combine } from "./shuffle/keyed-table.ts";
+import { createKeyedTable, type Combine } from "./shuffle/keyed-table.ts";
 import { pairError } from "./pair.ts";
 import type { Sink } from "./program.ts";
 import { chooseBounds, createKeySampler, sliceByBounds } from "./shuffle/range-partition.ts";
-import { tableMeter } from "./row-bytes.ts";
+import { openPartWriter, type PartWriter } from "./part-writer.ts";
+import { cutByKey } from "./shuffle/slices.ts";
+import { meterTable } from "./shuffle/table-meter.ts";
 import { createShuffleBuffer, createSliceBuffer } from "./shuffle/slice-buffer.ts";
 import { branchOfTask, closureAt, rowsAt } from "./stage-access.ts";
 
@@ -43,7 +43,7 @@ export async function openOutput(sink: Sink, context: TaskContext, signal: Abort
       return reduceOutput(sink, context);
     case "file":
       return fileOutput(
-        await openPartFile(sink.directory, context, signal),
+        await openPartWriter(sink, context, signal),
         sink.as === "text" ? encodeLines : encodeBlock,
         sink,
       );
@@ -90,7 +90,7 @@ function collectOutput(enoughRows: number, context: TaskContext): OpenOutput {
     afterBatch() {
       const { rows } = loopSink;
       loopSink.rows = [];
-      const slice = buffer.slices()[0] as unknown[];
+      const slice = buffer.slices().lists[0] as unknown[];
       for (const row of rows) slice.push(row);
       buffer.afterBatch(rows);
       rowCount += rows.length;
@@ -115,12 +115,12 @@ function takeOutput(rowsMax: number): OpenOutput {
 function combineOutput(sink: Extract<Sink, { kind: "combine" }>, context: TaskContext): OpenOutput {
   const { memory } = context;
   const table = createKeyedTable();
-  const bytesOf = tableMeter(table);
+  const isFull = memory && meterTable(table, memory);
   let emittedCount = 0;
   return {
     loopSink: { kind: "combine", combine: combineOf(sink, context), table },
     afterBatch() {
-      if (memory === undefined || table.size() === 0 || bytesOf() <= memory.bytesMax) return undefined;
+      if (memory === undefined || isFull?.() !== true) return undefined;
       emittedCount += table.size();
       memory.emit(cutByKey(table.drain(), sink.sliceCount));
       return undefined;
@@ -141,22 +141,19 @@ function reduceOutput({ fn, initial }: Extract<Sink, { kind: "reduce" }>, contex
 }
 
 function fileOutput(
-  file: PartFile,
+  file: PartWriter,
   encode: (rows: readonly unknown[]) => string | Uint8Array,
-  { directory, hasDigest }: Extract<Sink, { kind: "file" }>,
+  { directory }: Extract<Sink, { kind: "file" }>,
 ): OpenOutput {
-  const hash = hasDigest === true ? createHash("sha256") : undefined;
   let rowCount = 0;
   return {
     ...draining(async (rows) => {
       rowCount += rows.length;
-      if (rows.length === 0) return;
-      const content = encode(rows);
-      hash?.update(content);
-      await file.append(content);
+      if (rows.length > 0) await file.append(encode(rows));
     }),
     async finish() {
-      return { slices: [[[await file.finish(), rowCount, directory, hash?.digest("hex")]]], rowCount };
+      const { name, digest } = await file.finish();
+      return { slices: [[[name, rowCount, directory, digest]]], rowCount };
     },
     release: () => file.close(),
   };
@@ -175,8 +172,8 @@ function exchangeOutput(sink: Extract<Sink, { kind: "exchange" }>, context: Task
   return {
     ...draining((rows) => {
       const slices = buffer.slices();
-      if (by === "key") sliceByKey(rows, slices);
-      else for (const row of rows) slices[sliceOf(row)]?.push(row);
+      if (by === "key") slices.addByKey(rows);
+      else for (const row of rows) slices.add(sliceOf(row), row);
       buffer.afterBatch(rows);
     }),
     finish: buffer.rest,

@@ -1,3 +1,4 @@
+import { declareReading, type AnyFunction } from "@tutti/runtime";
 import { checkFunction, checkPartitionCount, checkPlainData } from "../base/check-argument.ts";
 import { pairChecks } from "./pair.ts";
 import { checkRdd } from "./rdd-handle.ts";
@@ -7,6 +8,7 @@ import type { PartitionOptions, SortOptions } from "./transformations.ts";
 import { checkPartitionerOptions, checkPartitionOptions, checkSortOptions } from "./rdd-options.ts";
 
 type Call = (...args: unknown[]) => unknown;
+type JoinName = "join" | "leftOuterJoin" | "rightOuterJoin" | "fullOuterJoin";
 
 const { asPair } = pairChecks();
 
@@ -22,7 +24,7 @@ export class PairTransformationsHandle extends TransformationsHandle {
 
   mapValues(fn: Call): this {
     checkFunction("mapValues", fn);
-    return this.element("map", (element: unknown) => {
+    return this.#keepingKeys("map", (element: unknown) => {
       const pair = asPair(element);
       return [pair[0], fn(pair[1])];
     });
@@ -30,9 +32,11 @@ export class PairTransformationsHandle extends TransformationsHandle {
 
   flatMapValues(fn: Call): this {
     checkFunction("flatMapValues", fn);
-    return this.element("flatMap", (element: unknown) => {
+    return this.#keepingKeys("flatMap", function* (element: unknown) {
       const pair = asPair(element);
-      return Array.from(fn(pair[1]) as Iterable<unknown>, (one) => [pair[0], one]);
+      const made = fn(pair[1]) as Iterable<unknown>;
+      // `Array.from` also takes array-like objects.
+      for (const one of Symbol.iterator in Object(made) ? made : Array.from(made)) yield [pair[0], one];
     });
   }
 
@@ -83,42 +87,27 @@ export class PairTransformationsHandle extends TransformationsHandle {
   }
 
   join(other: unknown, options?: PartitionOptions): this {
-    return this.cogrouped(checkRdd("join", other), checkPartitionOptions("join", options)).element(
-      "flatMap",
-      ([key, [left, right]]: Grouped) => left.flatMap((one) => right.map((two) => [key, [one, two]])),
-    );
+    return this.#joined("join", other, options);
   }
 
   leftOuterJoin(other: unknown, options?: PartitionOptions): this {
-    return this.cogrouped(checkRdd("leftOuterJoin", other), checkPartitionOptions("leftOuterJoin", options)).element(
-      "flatMap",
-      ([key, [left, right]]: Grouped) =>
-        left.flatMap((one) => (right.length === 0 ? [undefined] : right).map((two) => [key, [one, two]])),
-    );
+    return this.#joined("leftOuterJoin", other, options);
   }
 
   rightOuterJoin(other: unknown, options?: PartitionOptions): this {
-    return this.cogrouped(checkRdd("rightOuterJoin", other), checkPartitionOptions("rightOuterJoin", options)).element(
-      "flatMap",
-      ([key, [left, right]]: Grouped) =>
-        (left.length === 0 ? [undefined] : left).flatMap((one) => right.map((two) => [key, [one, two]])),
-    );
+    return this.#joined("rightOuterJoin", other, options);
   }
 
   fullOuterJoin(other: unknown, options?: PartitionOptions): this {
-    return this.cogrouped(checkRdd("fullOuterJoin", other), checkPartitionOptions("fullOuterJoin", options)).element(
-      "flatMap",
-      ([key, [left, right]]: Grouped) =>
-        (left.length === 0 ? [undefined] : left).flatMap((one) =>
-          (right.length === 0 ? [undefined] : right).map((two) => [key, [one, two]]),
-        ),
-    );
+    return this.#joined("fullOuterJoin", other, options);
   }
 
   subtractByKey(other: unknown, options?: PartitionOptions): this {
-    return this.cogrouped(checkRdd("subtractByKey", other), checkPartitionOptions("subtractByKey", options)).element(
-      "flatMap",
-      ([key, [left, right]]: Grouped) => (right.length > 0 ? [] : left.map((value) => [key, value])),
+    return this.cogrouped(
+      checkRdd("subtractByKey", other),
+      checkPartitionOptions("subtractByKey", options),
+    ).#keepingKeys("flatMap", ([key, [left, right]]: Grouped) =>
+      right.length > 0 ? [] : left.map((value) => [key, value]),
     );
   }
 
@@ -132,6 +121,23 @@ export class PairTransformationsHandle extends TransformationsHandle {
 
   repartitionAndSortWithinPartitions(partitionCount: number, options: PartitionerOptions = {}): this {
     return this.#exchanged("repartitionAndSortWithinPartitions", { partitionCount, options, isSorted: true });
+  }
+
+  #keepingKeys(kind: "map" | "flatMap", fn: AnyFunction): this {
+    return this.derive({ kind, input: this.lineage, fn, keepsKeys: true });
+  }
+
+  #joined(operation: JoinName, other: unknown, options: PartitionOptions | undefined): this {
+    const keepsLeft = operation === "leftOuterJoin" || operation === "fullOuterJoin";
+    const keepsRight = operation === "rightOuterJoin" || operation === "fullOuterJoin";
+    // A generator, because the pairs of a key can be far more than its values.
+    const pairs = declareReading(function* ([key, [left, right]]: Grouped) {
+      const ones = keepsRight && left.length === 0 ? [undefined] : left;
+      const twos = keepsLeft && right.length === 0 ? [undefined] : right;
+      for (const one of ones) for (const two of twos) yield [key, [one, two]];
+    });
+    const groups = this.cogrouped(checkRdd(operation, other), checkPartitionOptions(operation, options));
+    return groups.#keepingKeys("flatMap", pairs);
   }
 
   #exchanged(

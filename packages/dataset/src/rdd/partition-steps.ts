@@ -2,11 +2,12 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
 import type { TaskContext, AnyFunction } from "@tutti/runtime";
-import { createPrng, mixSeed, type Prng } from "@tutti/stdx";
+import { createPrng, mixSeed, warnOnce, type Prng } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import { rowCopier } from "../plan/value-copier.ts";
-import { listOf } from "./fuse.ts";
+import { checkIterable } from "./fuse.ts";
 import type { Branch, PartitionStep } from "./program.ts";
+import { openSummary } from "./partition-summary.ts";
 import { closureAt, rowsAt } from "./stage-access.ts";
 
 /** A step that processes a whole partition, batch by batch. Belongs to one task. */
@@ -19,9 +20,10 @@ export interface PartitionOperator {
 
 const nothing: readonly unknown[] = [];
 
-/** An operator that may wait for a function. */
-export interface AwaitedOperator extends Pick<PartitionOperator, "end"> {
-  push(rows: readonly unknown[]): Promise<readonly unknown[]> | readonly unknown[];
+/** An operator that may wait for a function, or produce its rows while they are read. */
+export interface AwaitedOperator<Rows = Iterable<unknown>> {
+  push(rows: readonly unknown[]): Promise<Rows> | Rows;
+  end(): Promise<Rows> | Rows;
 }
 
 /** Creates the operator of a step. `branch` tells which partition of the RDD this task computes. */
@@ -29,6 +31,7 @@ export function openPartitionStep(step: PartitionStep, branch: Branch, context: 
   const indexFrom = (indexBase: number): number => context.partition - branch.first + indexBase;
   switch (step.kind) {
     case "partition":
+      if (step.summary !== undefined) return openSummary(step.summary, context, indexFrom(step.indexBase));
       return wholePartition(closureAt(context, step.fn) as WholeFunction, indexFrom(step.indexBase));
     case "batches":
       return batching(closureAt(context, step.fn), {
@@ -50,10 +53,8 @@ export function openPartitionStep(step: PartitionStep, branch: Branch, context: 
         return [pair];
       });
     }
-    case "cartesian": {
-      const others = rowsAt(context, step.input);
-      return perRow((row) => others.map((other) => [row, other]));
-    }
+    case "cartesian":
+      return pairing(rowsAt(context, step.input));
     case "zip":
       return zipping(rowsAt(context, step.input), context.partition);
     case "pipe":
@@ -65,9 +66,18 @@ function perRow(make: (row: unknown) => readonly unknown[]): PartitionOperator {
   return { push: (rows) => rows.flatMap(make), end: () => nothing };
 }
 
+function pairing(others: readonly unknown[]): AwaitedOperator {
+  return {
+    *push(rows) {
+      for (const row of rows) for (const other of others) yield [row, other];
+    },
+    end: () => nothing,
+  };
+}
+
 type WholeFunction = (rows: readonly unknown[], index: number) => unknown;
 
-function wholePartition(fn: WholeFunction, index: number): PartitionOperator {
+function wholePartition(fn: WholeFunction, index: number): AwaitedOperator {
   const all: unknown[] = [];
   return {
     push(rows) {
@@ -76,7 +86,7 @@ function wholePartition(fn: WholeFunction, index: number): PartitionOperator {
     },
     async end() {
       const made = await fn(all, index);
-      if (typeof made !== "object" || made === null || !(Symbol.asyncIterator in made)) return listOf(made);
+      if (typeof made !== "object" || made === null || !(Symbol.asyncIterator in made)) return checkIterable(made);
       return await gather(made as AsyncIterable<unknown>);
     },
   };
@@ -90,14 +100,15 @@ export function batching(
     schema,
     checkpoint,
   }: Omit<Extract<PartitionStep, { kind: "batches" }>, "kind" | "fn"> & Pick<TaskContext, "checkpoint">,
-): AwaitedOperator {
+): AwaitedOperator<readonly unknown[]> {
   const copy = rowCopier(schema);
   let held: unknown[] = [];
   const call = async (rows: readonly unknown[]): Promise<readonly unknown[]> => {
     if (rows.length === 0) return nothing;
     const result = fn(rows as never);
     // During an await, another task of this thread could call the function.
-    const made = listOf(Symbol.iterator in Object(result) ? result : await result, "mapBatches", copy);
+    const rowsMade = checkIterable(Symbol.iterator in Object(result) ? result : await result, "mapBatches");
+    const made = Array.isArray(rowsMade) ? rowsMade.map(copy) : Array.from(rowsMade, copy);
     await checkpoint();
     return made;
   };
@@ -180,7 +191,7 @@ function piping(command: string, args: readonly string[]): PartitionOperator {
   const lines: string[] = [];
   return {
     push(rows) {
-      for (const row of rows) lines.push(`${String(row)}\n`);
+      for (const row of rows) lines.push(`${toLine(row)}\n`);
       return nothing;
     },
     async end() {
@@ -207,6 +218,17 @@ function piping(command: string, args: readonly string[]): PartitionOperator {
       return await Promise.race([work(), failed]);
     },
   };
+}
+
+function toLine(row: unknown): string {
+  const line = String(row);
+  const placeholder = typeof row === "object" ? /\[object \w+\]/.exec(line)?.[0] : undefined;
+  if (placeholder !== undefined)
+    warnOnce(
+      "TUTTI_UNPRINTABLE_ROW",
+      `pipe sends an object as "${placeholder}"; convert the rows to strings first, for example with map((row) => JSON.stringify(row))`,
+    );
+  return line;
 }
 
 async function gatherText(stream: AsyncIterable<unknown>): Promise<string> {

@@ -1,17 +1,21 @@
 import type { TaskContext } from "@tutti/runtime";
+import { inBatches } from "./batch-gauge.ts";
 import { createLoop, type Loop, type LoopSink } from "./fuse.ts";
+import type { OpenOutput } from "./open-output.ts";
 import { openPartitionStep, type AwaitedOperator } from "./partition-steps.ts";
 import type { Branch, ElementStep, PartitionStep, Step } from "./program.ts";
 
 /** Processes batches with the steps of a branch. The results go into the stage's sink. */
 export interface Pipeline {
-  push(batch: readonly unknown[]): Promise<void>;
+  /** Resolves to true if the job needs no more rows. */
+  push(batch: readonly unknown[]): Promise<boolean>;
   /** Call after the last batch. */
   end(): Promise<void>;
 }
 
 /** Most stages are a single loop. Partition steps separate loops. */
-export function openPipeline(branch: Branch, context: TaskContext, sink: LoopSink): Pipeline {
+export function openPipeline(branch: Branch, context: TaskContext, output: OpenOutput): Pipeline {
+  const sink = output.loopSink;
   const { closures } = context;
   const segments = segmentsOf(branch.steps);
   const stages = segments.map(({ steps, end }): Segment => {
@@ -20,24 +24,29 @@ export function openPipeline(branch: Branch, context: TaskContext, sink: LoopSin
     const loop = createLoop({ steps, closures, sink: out });
     return { loop, out, operator: end === "next loop" ? passOn : openPartitionStep(end, branch, context) };
   });
-  const feed = async (from: number, batch: readonly unknown[]): Promise<void> => {
-    let rows = batch;
-    for (let index = from; index < stages.length && rows.length > 0; index += 1) {
-      const stage = stages[index];
-      stage?.loop(rows);
-      if (stage?.operator === undefined) return;
-      rows = await stage.operator.push(stage.out.rows.splice(0));
+  /** Passes the rows that the loop of a segment has produced to its operator, or to the output. */
+  const flush = async (index: number): Promise<boolean> => {
+    const { operator, out } = stages[index] as Segment;
+    if (operator === undefined) return (await output.afterBatch?.()) === "enough";
+    return await feed(index + 1, await operator.push(out.rows.splice(0)));
+  };
+  const feed = async (index: number, rows: Iterable<unknown>): Promise<boolean> => {
+    for (const batch of inBatches(rows)) {
+      await context.checkpoint();
+      if (batch.length === 0) continue;
+      for (const _ of (stages[index] as Segment).loop(batch)) {
+        if (await flush(index)) return true;
+        await context.checkpoint();
+      }
+      if (await flush(index)) return true;
     }
+    return false;
   };
   return {
     push: (batch) => feed(0, batch),
     async end() {
       for (const [index, { operator }] of stages.entries()) {
-        if (operator === undefined) continue;
-        const rows = await operator.end();
-        // The job may have ended during a long function.
-        await context.checkpoint();
-        await feed(index + 1, rows);
+        if (operator !== undefined && (await feed(index + 1, await operator.end()))) return;
       }
     },
   };

@@ -1,5 +1,6 @@
 import { findEffect, type Stage } from "@tutti/runtime";
 import { warnOnce } from "@tutti/stdx";
+import { stageReadBy } from "./inline-stages.ts";
 import type { StageProgram } from "./program.ts";
 
 /**
@@ -21,9 +22,7 @@ export function planCopies(stages: readonly Stage[]): readonly Stage[] {
     if (branches.every(({ steps }) => steps.some(({ kind }) => kind === "operate"))) return stage;
     const isCopying = stage.inputs.length > readOnlyInputs.length;
     const own = stage.inputs.length > 0 ? findEffect(stage.closures, "change") : undefined;
-    const earlier = stage.inputs.map((input) =>
-      "from" in input && "stage" in input.from ? changers[input.from.stage] : undefined,
-    );
+    const earlier = stage.inputs.map((input) => changers[stageReadBy(input) ?? -1]);
     const changer = (changers[stage.id] = (isCopying ? own : undefined) ?? earlier.find(Boolean));
     if (changer !== undefined) warnIfCompared(stage, changer);
     if (own !== undefined) return stage;

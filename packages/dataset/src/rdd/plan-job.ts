@@ -6,6 +6,7 @@ import { DatasetError } from "../base/dataset-error.ts";
 import { isStackOverflow, rddTooDeep } from "../base/too-deep.ts";
 import type { Lineage, NarrowNode, SourceNode, WideNode } from "./lineage.ts";
 import { adjacentLists, identityLists } from "./partition-lists.ts";
+import { isPartitionedByKey } from "./partitioning.ts";
 import type { Branch, Sink, Source, StageProgram, Step } from "./program.ts";
 
 /** The sink that an action needs in the last stage. */
@@ -36,6 +37,8 @@ export interface PlanOptions {
 export interface PlannedJob {
   readonly graph: JobGraph;
   readonly keeps: ReadonlyMap<string, number>;
+  /** The stages whose shuffle would move no row. */
+  readonly aligned: ReadonlySet<number>;
 }
 
 /** Splits a lineage into stages at its shuffles. Each branch of a stage becomes a loop. */
@@ -65,7 +68,7 @@ function planStages(lineage: Lineage, sink: ActionSink, options: PlanOptions): P
     ...(keepAs === undefined ? {} : { keepAs }),
   };
   const stages = planner.stages.map((stage) => (stage === last ? { ...stage, ...ofLast } : stage));
-  return { graph: { name: options.name, stages }, keeps: planner.keeps };
+  return { graph: { name: options.name, stages }, keeps: planner.keeps, aligned: planner.aligned };
 }
 
 interface OpenBranch extends Branch {
@@ -128,6 +131,7 @@ const keyOfPair = (pair: readonly [unknown, unknown]): unknown => pair[0];
 class Planner {
   readonly stages: Stage[] = [];
   readonly keeps: Map<string, number> = new Map();
+  readonly aligned: Set<number> = new Set();
   readonly #options: PlanOptions;
   /** Finished stages by lineage, so that an RDD that is used twice is shuffled once. */
   readonly #closed: Map<Lineage, Map<string, Closed>> = new Map();
@@ -149,7 +153,11 @@ class Planner {
     const stage = new StageParts();
     const branches = this.#open(input, { stage, first: 0 });
     const partitionCount = branches.reduce((sum, branch) => sum + branch.partitionCount, 0);
-    return this.#add(stage, branches, { label, sink: sinkFor(stage, partitionCount) });
+    const sink = sinkFor(stage, partitionCount);
+    const isByKey = sink.kind === "combine" || (sink.kind === "exchange" && sink.by === "key");
+    if (isByKey && sink.sliceCount === partitionCount && isPartitionedByKey(input))
+      this.aligned.add(this.stages.length);
+    return this.#add(stage, branches, { label, sink });
   }
 
   #add(
@@ -176,7 +184,7 @@ class Planner {
       partitionCount,
       inputs: stage.inputs,
       module,
-      exportName: "runRddStage",
+      exportName: "compression" in end.sink ? "runRddStage2" : "runRddStage",
       args: program,
       partitionArgs: branches.flatMap(
         (branch) => branch.splits ?? Array.from({ length: branch.partitionCount }, () => undefined),
@@ -224,8 +232,6 @@ class Planner {
         return [this.#openCoalesce(node, place)];
       case "persist":
         return [this.#openPersisted(node, place)];
-      case "partition":
-        return [this.#openOnePartition(node, place)];
       case "combineByKey":
       case "exchange":
       case "cogroup":
@@ -310,22 +316,6 @@ class Planner {
     return branchOf({ first, partitionCount, source: { kind: "rows", input }, label: "persisted" });
   }
 
-  /**
-   * Opens the stage so that the wanted partition is its first one. The earlier partitions get negative positions, which
-   * have no tasks. Works only for a stage with a single branch, because negative positions would overlap with other
-   * branches.
-   */
-  #openOnePartition(
-    { input, partition }: Extract<NarrowNode, { kind: "partition" }>,
-    { stage, first }: Place,
-  ): OpenBranch {
-    const branches = this.#open(input, { stage, first: first - partition });
-    const branch = branches.find((one) => one.first <= first && first < one.first + one.partitionCount);
-    assert(branch !== undefined && first === 0, "a single partition is one that its RDD has, in a stage of its own");
-    const splits = branch.splits === undefined ? undefined : [branch.splits[first - branch.first]];
-    return { ...branch, partitionCount: 1, splits };
-  }
-
   #closeKept(node: Extract<NarrowNode, { kind: "persist" }>): Closed {
     const stage = new StageParts();
     const branches = this.#open(node.input, { stage, first: 0 });
@@ -349,7 +339,10 @@ class Planner {
       }
       case "mapPartitions": {
         const fn = stage.closure(node.fn);
-        return (indexBase) => ({ kind: "partition", fn, indexBase });
+        const given = node.summary;
+        const summary =
+          given === undefined || given.kind === "draws" ? given : { ...given, fn: stage.closure(given.fn) };
+        return (indexBase) => ({ kind: "partition", fn, indexBase, summary });
       }
       case "mapBatches": {
         const step: Step = {
@@ -505,7 +498,7 @@ class Planner {
 }
 
 /** Narrow nodes that become steps of their input's stage. */
-type StepNode = Exclude<NarrowNode, { kind: "union" | "coalesce" | "persist" | "partition" }>;
+type StepNode = Exclude<NarrowNode, { kind: "union" | "coalesce" | "persist" }>;
 
 const stepKinds: ReadonlySet<string> = new Set<StepNode["kind"]>([
   "map",

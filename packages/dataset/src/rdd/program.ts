@@ -14,6 +14,22 @@ export interface StageProgram {
   readonly readOnlyInputs?: readonly number[];
   /** The rows that a task in process copies. Default: `inputs`. */
   readonly copies?: "inputs" | "result" | "nothing";
+  /** Earlier stages that each task runs itself, instead of reading their shuffle. */
+  readonly inlined?: readonly InlinedStage[];
+}
+
+/** A stage whose partition `i` has exactly the rows for partition `first + i` of its reader. It writes one slice. */
+export interface InlinedStage {
+  readonly program: StageProgram;
+  readonly first: number;
+  readonly partitionCount: number;
+  /** The inputs of the reader that get its rows. */
+  readonly targets: readonly number[];
+  /** Its own inputs and closures, as ranges of those of the reader. */
+  readonly inputs: readonly [start: number, end: number];
+  readonly closures: readonly [start: number, end: number];
+  /** True if the reader may change rows. They must then not share objects, as after a shuffle. */
+  readonly isCopied: boolean;
 }
 
 /** Reads a source and runs steps, for some partitions of a stage. */
@@ -64,7 +80,12 @@ export interface ElementStep {
 /** A step that needs more than one element. It runs between loops. */
 export type PartitionStep =
   /** Calls a function with all rows of the partition and its index in the RDD of the step. */
-  | { readonly kind: "partition"; readonly fn: number; readonly indexBase: number }
+  | {
+      readonly kind: "partition";
+      readonly fn: number;
+      readonly indexBase: number;
+      readonly summary?: Summary<number> | undefined;
+    }
   /** Calls a function for each partition. It returns a {@link PartitionOperator}. */
   | { readonly kind: "operate"; readonly fn: number }
   /** Awaits a function for each batch. Without a size, batches stay as they come. */
@@ -93,6 +114,18 @@ export type PartitionStep =
   /** Sends the rows as lines through a program. */
   | { readonly kind: "pipe"; readonly command: string; readonly args: readonly string[] };
 
+/**
+ * Describes a function over a whole partition, so that a task can compute its result batch by batch. Workers up to 0.1.6 ignore the
+ * description, and call the function.
+ */
+export type Summary<Fn> =
+  /** The first rows in the order of the keys that `fn` returns. */
+  | { readonly kind: "extremes"; readonly fn: Fn; readonly count: number; readonly direction: 1 | -1 }
+  /** `[draw, row]` for the rows that draw the smallest random numbers. */
+  | { readonly kind: "draws"; readonly count: number; readonly seed: number }
+  /** One row. An empty partition without `initial` gives none. */
+  | { readonly kind: "reduce"; readonly fn: Fn; readonly initial?: { readonly value: unknown } };
+
 export type Step = ElementStep | PartitionStep;
 
 /** The slices that a task fills. */
@@ -114,7 +147,13 @@ export type Sink =
   /** `initial` must be plain data. Without it, the first row is the initial value. */
   | { readonly kind: "reduce"; readonly fn: number; readonly initial?: { readonly value: unknown } }
   /** Writes a part file into a directory that is not yet visible. `hasDigest`: the result has the hash of the file. */
-  | { readonly kind: "file"; readonly as: "text" | "objects"; readonly directory: string; readonly hasDigest?: boolean }
+  | {
+      readonly kind: "file";
+      readonly as: "text" | "objects";
+      readonly directory: string;
+      readonly hasDigest?: boolean;
+      readonly compression?: "gzip" | "zstd";
+    }
   /** Combines the pairs of a key, and distributes them by the hash of the key. */
   | {
       readonly kind: "combine";

@@ -1,5 +1,5 @@
 import { inspect } from "node:util";
-import type { AnyFunction, Executor, JobResult, TaskModule } from "@tutti/runtime";
+import type { AnyFunction, Executor, JobResult, Stage, TaskModule } from "@tutti/runtime";
 import { linkSignals } from "@tutti/stdx";
 import { reportingAbort } from "../base/aborted.ts";
 import type { ContextWarnings } from "../base/context-warnings.ts";
@@ -8,17 +8,20 @@ import { jobLabel } from "../base/job-label.ts";
 import { QueryScope } from "../base/query-scope.ts";
 import { retryLostOutputs } from "../base/retry-lost-outputs.ts";
 import { shorten } from "../base/shorten.ts";
-import { raiseWarningNotes } from "../base/task-warnings.ts";
 import { withLocator, type Locator } from "../files/location.ts";
 import { planTextSplits } from "../formats/text/text.ts";
 import { planWholeFiles } from "../formats/text/whole-file.ts";
 import type { Struct } from "../frame/columns/schema.ts";
-import { addNotes, type AccumulatorState } from "./accumulator.ts";
+import type { AccumulatorState } from "./accumulator.ts";
 import type { ActionOptions } from "./actions.ts";
+import { isFromOldWorker } from "./explain-failure.ts";
+import { inlineStages, stageReadBy } from "./inline-stages.ts";
 import { sourcesOf, summarizeLineage, type Lineage, type SourceNode } from "./lineage.ts";
 import { planCopies } from "./plan-copies.ts";
 import { planJob, type ActionSink, type PlanOptions } from "./plan-job.ts";
+import type { RddCaches } from "./rdd-caches.ts";
 import type { Rdd } from "./rdd.ts";
+import { submitJob, type FinalJob } from "./submit-job.ts";
 
 /** The part of an executor that runs jobs. */
 export type JobRunner = Pick<
@@ -43,6 +46,9 @@ export interface RddHost {
   readonly reusesSplits: boolean;
   /** Partition counts of persisted RDDs, by key. */
   readonly kept: Map<string, number>;
+  readonly caches: RddCaches;
+  /** True once a job has met a worker of a release up to 0.1.6, which cannot run inlined stages. */
+  hasOldWorkers: boolean;
   readonly accumulators: Map<string, AccumulatorState>;
   /** Returns a new key, unique in this context. */
   readonly newKey: () => string;
@@ -65,6 +71,8 @@ export interface RunParts {
   readonly rowsMax?: number;
   /** True if the functions have side effects. Then two attempts at a task never run at the same time. */
   readonly hasEffects?: boolean;
+  /** Chooses the part of the job that runs. The caller then reports its action to the caches itself. */
+  readonly select?: (job: FinalJob) => FinalJob;
 }
 
 /** Base class of transformations and actions. Each transformation creates a new handle with a new lineage node. */
@@ -101,7 +109,13 @@ export class RddHandle {
   protected async runJob(name: string, parts: RunParts): Promise<JobResult> {
     const label = jobLabel(name);
     try {
-      return await retryLostOutputs(() => this.#runOnce({ name, label }, parts));
+      if (parts.select === undefined) this.host.caches.noteAction(this.lineage);
+      const run = (): Promise<JobResult> => retryLostOutputs(() => this.#runOnce({ name, label }, parts));
+      return await run().catch((thrown: unknown) => {
+        if (!isFromOldWorker(thrown)) throw thrown;
+        this.host.hasOldWorkers = true;
+        return run();
+      });
     } catch (thrown) {
       const error = DatasetError.from(thrown);
       throw parts.hasEffects === true ? asMaybeApplied(error) : error;
@@ -110,63 +124,71 @@ export class RddHandle {
 
   async #runOnce(
     { name, label }: { readonly name: string; readonly label: string },
-    {
-      sink,
-      options,
-      rowsWanted,
-      rowsMax,
-      hasEffects,
-      keepAs,
-      splits,
-      parent = QueryScope.ofCaller(options?.signal),
-    }: RunParts,
+    parts: RunParts,
   ): Promise<JobResult> {
-    const executor = this.host.executor();
+    const { options, parent = QueryScope.ofCaller(options?.signal) } = parts;
+    const timeoutMs = options?.timeoutMs;
+    // This throws if the context is closed.
+    this.host.executor();
     // Planning may run a whole query on a frame.
-    const planning = linkSignals([parent.signal], { timeoutMs: options?.timeoutMs, unref: true });
-    const scope = parent.child(planning.signal, { timeoutMs: options?.timeoutMs });
+    const planning = linkSignals([parent.signal], { timeoutMs, unref: true });
+    const scope = parent.child(planning.signal, { timeoutMs });
     const reads = scope.collectReads({ isRetained: true });
-    const plan = await this.planOptions(name, scope, splits)
-      .catch((thrown: unknown) => {
+    const plan = (earlier: PlanOptions | undefined): Promise<PlanOptions> =>
+      this.planOptions(name, scope, earlier?.splits ?? parts.splits).catch((thrown: unknown) => {
         throw scope.explainTimeout(thrown);
-      })
-      .finally(planning[Symbol.dispose]);
-    const { graph, keeps } = planJob(this.lineage, sink, {
+      });
+    const run = async (planned: PlanOptions, waitedMs: number): Promise<JobResult> => {
+      planning[Symbol.dispose]();
+      const job = this.#finalJob(planned, parts, label);
+      parent.reads?.inherit(reads, { isCached: false });
+      for (const source of job.keeps.size > 0 || parent.reads ? sourcesOf(this.lineage, () => false) : []) {
+        if (source.kind !== "frame") continue;
+        // A persisted RDD stands for the sources that this job does not read.
+        if (!planned.splits.has(source)) parent.reads?.inherit(source.persisted.reads, { isCached: true });
+        else if (job.keeps.size > 0) source.persisted.reads = reads;
+      }
+      const leftMs = timeoutMs && waitedMs > 0 ? Math.max(1, Math.ceil(timeoutMs - waitedMs)) : timeoutMs;
+      return await submitJob(this.host, parts.select?.(job) ?? job, { signal: parent.signal, timeoutMs: leftMs });
+    };
+    try {
+      return await this.host.caches.runAlone(this.lineage, { signal: scope.signal, plan, run });
+    } finally {
+      planning[Symbol.dispose]();
+    }
+  }
+
+  #finalJob(plan: PlanOptions, { sink, keepAs, rowsWanted, rowsMax, hasEffects }: RunParts, label: string): FinalJob {
+    const { graph, keeps, aligned } = planJob(this.lineage, sink, {
       ...plan,
+      // Other jobs may have kept more RDDs while the sources were opened.
+      kept: new Map([...plan.kept, ...this.host.kept]),
       ...(keepAs === undefined ? {} : { keepAs }),
       ...(rowsWanted === undefined ? {} : { rowsWanted }),
       ...(rowsMax === undefined ? {} : { rowsMax }),
       ...(hasEffects === undefined ? {} : { hasEffects }),
     });
-    parent.reads?.inherit(reads, { isCached: false });
-    for (const source of keeps.size > 0 || parent.reads ? sourcesOf(this.lineage, () => false) : []) {
-      if (source.kind !== "frame") continue;
-      // A persisted RDD stands for the sources that this job does not read.
-      if (!plan.splits.has(source)) parent.reads?.inherit(source.persisted.reads, { isCached: true });
-      else if (keeps.size > 0) source.persisted.reads = reads;
-    }
-    const stages = executor.sharesRows === true ? planCopies(graph.stages) : graph.stages;
-    const result = await executor.run(
-      { ...graph, stages, label },
-      { signal: parent.signal, timeoutMs: options?.timeoutMs },
-    );
-    try {
-      raiseWarningNotes(result.notes);
-    } catch (thrown) {
-      // The next job must meet the warning again.
-      for (const key of keeps.keys()) executor.release(key);
-      throw thrown;
-    }
-    for (const [key, partitionCount] of keeps) {
-      if (result.kept.includes(key)) this.host.kept.set(key, partitionCount);
-    }
-    addNotes(result.notes, this.host.accumulators);
-    return result;
+    const stages = this.host.executor().sharesRows === true ? planCopies(graph.stages) : graph.stages;
+    return { graph: { ...graph, label, stages: this.skipShuffles(stages, aligned) }, keeps };
+  }
+
+  /** Removes the shuffles that would move no row, as far as the executor allows that. */
+  protected skipShuffles(stages: readonly Stage[], aligned: ReadonlySet<number>): readonly Stage[] {
+    if (aligned.size === 0) return stages;
+    const { isDetached, isRemote } = this.host.executor();
+    // A master recognizes a detached job by its stages, also one that an earlier release has started.
+    if (isDetached === true || this.host.hasOldWorkers) return stages;
+    // A job that meets an old worker runs again, so it must fail before its side effects.
+    const last = stages.at(-1) as Stage;
+    const needed = isRemote && last.hasEffects === true ? last.inputs.map(stageReadBy) : [];
+    return inlineStages(stages, new Set([...aligned].filter((id) => !needed.includes(id))));
   }
 
   /** Looks up the files that the lineage reads, and splits them into partitions. */
   protected async planOptions(name: string, scope: QueryScope, earlier?: PlanOptions["splits"]): Promise<PlanOptions> {
-    const { kept, module, locator } = this.host;
+    const { module, locator } = this.host;
+    // A copy, because the sources of an RDD that is unpersisted meanwhile would be missing.
+    const kept = new Map(this.host.kept);
     const splits = new Map<SourceNode, readonly unknown[]>();
     for (const source of sourcesOf(this.lineage, (key) => kept.has(key))) {
       const known = earlier?.get(source) as readonly { readonly keptAs?: string }[] | undefined;

@@ -1,7 +1,9 @@
 import { kinds } from "@tutti/stdx";
 import { checkPartitionCount } from "../base/check-argument.ts";
+import { invalidArgument } from "../base/dataset-error.ts";
+import { shorten } from "../base/shorten.ts";
 import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
-import type { ActionOptions, RddCollectOptions } from "./actions.ts";
+import type { ActionOptions, RddCollectOptions, RddSaveOptions } from "./actions.ts";
 import type { PartitionerOptions } from "./pair-transformations.ts";
 import type { PartitionOptions, SampleOptions, SortOptions } from "./transformations.ts";
 
@@ -21,6 +23,18 @@ export const checkCollectOptions: OptionChecker<RddCollectOptions> = optionCheck
   { rowsMax: true, signal: true, timeoutMs: kinds.lenient(kinds.duration) },
   { bare: "rowsMax" },
 );
+
+const checkSaveNames: OptionChecker<RddSaveOptions> = optionChecker<RddSaveOptions>(
+  { compression: true, signal: true, timeoutMs: kinds.lenient(kinds.duration) },
+  { aliases: { codec: "compression", compressionCodecClass: "compression" } },
+);
+
+export function checkSaveOptions(caller: string, given: RddSaveOptions | undefined): RddSaveOptions {
+  const options = checkSaveNames(caller, given);
+  const { compression = "none" } = options;
+  if (["none", "gzip", "zstd"].includes(compression)) return options;
+  throw invalidArgument(`${caller}: compression must be one of "none", "gzip", "zstd", got ${shorten(compression)}`);
+}
 
 export const checkSampleOptions: OptionChecker<SampleOptions> = optionChecker<SampleOptions>(
   { withReplacement: true, seed: true },

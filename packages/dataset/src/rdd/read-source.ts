@@ -23,6 +23,9 @@ type CombinedSource = Extract<Source, { kind: "combined" }>;
 /** Rows go through a stage this many at a time; from 256 to 4096 measure the same. */
 const batchRows = 2048;
 
+/** Groups check their size after at most this many rows, because a new key takes much more memory than its row. */
+const groupedRows = 16 * 1024;
+
 /** The rows of a source, for the partition of this task. */
 export async function* batchesOf(
   source: Source,
@@ -71,6 +74,12 @@ export async function* batchesOf(
   }
 }
 
+/** Returns the path of the file that a task reads. undefined: its source is no file. */
+export function inputFileOf({ kind }: Source, { partitionArgs }: TaskContext): string | undefined {
+  if (kind === "text" || kind === "parquet") return (partitionArgs as TextSplit | ParquetRange).path;
+  return kind === "objects" || kind === "files" ? (partitionArgs as string) : undefined;
+}
+
 /** Returns the size of the file or split that a task reads without the engine. 0: it reads none. */
 async function fileBytesOf({ kind }: Source, partitionArgs: unknown, signal: AbortSignal): Promise<number> {
   if (kind !== "text" && kind !== "objects" && kind !== "files") return 0;
@@ -107,13 +116,16 @@ async function* combinePairs(source: CombinedSource, context: TaskContext): Asyn
   });
   for (const block of blocksAt(context, source.input)) {
     await context.checkpoint();
-    loop(block);
-    groups.afterBlock(block);
+    for (const pairs of cut(block, groupedRows)) {
+      // A loop without steps never pauses.
+      loop(pairs).next();
+      groups.afterBlock(pairs);
+    }
   }
   for (const pairs of groups.pairs()) yield* cut(pairs);
 }
 
-type Lists = readonly unknown[][];
+type Lists = unknown[][];
 
 async function* cogroupPairs(inputs: readonly number[], context: TaskContext): AsyncGenerator<readonly unknown[]> {
   const groups = createGroups(context, (left, right) => {
@@ -123,21 +135,22 @@ async function* cogroupPairs(inputs: readonly number[], context: TaskContext): A
   });
   for (const [place, input] of inputs.entries()) {
     const merge: Combine["merge"] = (lists, value) => {
-      (lists as Lists)[place]?.push(value);
+      const values = (lists as Lists)[place] as unknown[];
+      // The first push would reserve room for 17 values, and most keys of a join have one.
+      if (values.length === 0) (lists as Lists)[place] = [value];
+      else values.push(value);
       return lists;
     };
-    const create = (value: unknown): unknown =>
-      merge(
-        inputs.map(() => []),
-        value,
-      );
+    const combine: Combine = { create: (value) => inputs.map((_, other) => (other === place ? [value] : [])), merge };
     for (const block of blocksAt(context, input)) {
       await context.checkpoint();
-      for (const pair of block) {
-        if (!Array.isArray(pair)) throw pairError(pair);
-        groups.table.add(pair[0], pair[1], { create, merge });
+      for (const pairs of cut(block, groupedRows)) {
+        for (const pair of pairs) {
+          if (!Array.isArray(pair)) throw pairError(pair);
+          groups.table.add(pair[0], pair[1], combine);
+        }
+        groups.afterBlock(pairs);
       }
-      groups.afterBlock(block);
     }
   }
   for (const pairs of groups.pairs()) yield* cut(pairs);
@@ -147,10 +160,10 @@ function orderOf({ key, isAscending }: Extract<Source, { kind: "sorted" }>, cont
   return { keyOf: closureAt(context, key) as SortOrder["keyOf"], isAscending };
 }
 
-function* cut(rows: readonly unknown[]): Generator<readonly unknown[]> {
-  if (rows.length <= batchRows) {
+function* cut(rows: readonly unknown[], rowsMax: number = batchRows): Generator<readonly unknown[]> {
+  if (rows.length <= rowsMax) {
     yield rows;
     return;
   }
-  for (let start = 0; start < rows.length; start += batchRows) yield rows.slice(start, start + batchRows);
+  for (let start = 0; start < rows.length; start += rowsMax) yield rows.slice(start, start + rowsMax);
 }

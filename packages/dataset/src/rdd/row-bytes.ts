@@ -1,45 +1,103 @@
-import { encodeRows } from "@tutti/runtime";
-import type { KeyedTable } from "./shuffle/keyed-table.ts";
+import { types } from "node:util";
 
 /** The sample must be large enough to include some long rows among many short ones. */
-const sampledRows = 64;
+export const sampledRows = 64;
+/** Number of items that stand for a longer collection within a row. */
+const sampledItems = 16;
+/** These bound the time for a row that reaches a large graph of objects. */
+const depthMax = 16;
+const visitsMax = 4096;
 
-/** Estimates the encoded size of rows from a sample. */
-export function rowBytes(rows: readonly unknown[]): number {
-  if (rows.length <= sampledRows) return encodedBytes(rows);
-  const step = rows.length / sampledRows;
-  const sample = Array.from({ length: sampledRows }, (_, index) => rows[Math.floor(index * step)]);
-  return (encodedBytes(sample) / sampledRows) * rows.length;
+/** The codec writes tuples and records within these limits for each row. It writes other objects once for all rows that share them. */
+const repeated = { itemsMax: 32, namesMax: 256, depthMax: 8 } as const;
+
+/** An object takes about 64 bytes of the heap, and a budget leaves room for eight times its bytes. */
+const objectBytes = 8;
+
+/**
+ * Estimates the size of rows from a sample, in the unit of a task's budget. That is their encoded size, unless they consist of so many
+ * small objects that the heap would fill first. It accepts rows that cannot be encoded, and calls no getters. `counted` has the shared
+ * objects of earlier estimates, and gets the new ones.
+ */
+export function rowBytes(rows: readonly unknown[], counted: WeakSet<object> = new WeakSet()): number {
+  const count = Math.min(rows.length, sampledRows);
+  const step = rows.length / count;
+  const sizes = new RowSizes(counted);
+  for (let index = 0; index < count; index += 1) sizes.addRow(rows[Math.floor(index * step)], step);
+  return Math.max(sizes.dataBytes, sizes.objectCount * objectBytes);
 }
 
-/** Rows with so many bytes of typed arrays are measured without encoding, which would copy them. */
-const bulkyBytesMin = 16 * 1024;
+/** Adds up sampled values. The weight of a value is the number of values for which it stands. */
+class RowSizes {
+  dataBytes: number = 0;
+  objectCount: number = 0;
+  readonly #counted: WeakSet<object>;
+  #depth: number = 0;
+  #visitsLeft: number = 0;
 
-function encodedBytes(rows: readonly unknown[]): number {
-  const bytes =
-    typedArrayBytes(rows[0]) >= bulkyBytesMin ? rows.reduce((sum: number, row) => sum + typedArrayBytes(row), 0) : NaN;
-  return Number.isNaN(bytes) ? encodeRows(rows).length : bytes;
-}
+  constructor(counted: WeakSet<object>) {
+    this.#counted = counted;
+  }
 
-/** NaN: the row is not a plain object of typed arrays and numbers. */
-function typedArrayBytes(row: unknown): number {
-  if (typeof row !== "object" || row === null || Object.getPrototypeOf(row) !== Object.prototype) return NaN;
-  const bytesOf = (value: unknown): number =>
-    ArrayBuffer.isView(value) ? value.byteLength : typeof value === "number" || value === undefined ? 8 : NaN;
-  return Object.values(row).reduce((sum: number, value) => sum + bytesOf(value), 0);
-}
+  addRow(row: unknown, weight: number): void {
+    this.#visitsLeft = visitsMax;
+    this.#add(row, weight);
+  }
 
-/** Estimates the size of a growing table. Takes a new sample each time the table has doubled. */
-export function tableMeter(table: KeyedTable): () => number {
-  let pairBytes = 0;
-  let lookAgainAt = 1;
-  return () => {
-    const size = table.size();
-    if (size >= lookAgainAt) {
-      const pairs = table.some(sampledRows);
-      pairBytes = rowBytes(pairs) / pairs.length;
-      lookAgainAt = size * 2;
+  #add(value: unknown, weight: number): void {
+    this.#visitsLeft -= 1;
+    if (typeof value !== "object" || value === null) {
+      this.dataBytes += weight * primitiveBytes(value);
+      return;
     }
-    return size * pairBytes;
-  };
+    this.objectCount += weight;
+    if (this.#visitsLeft < 0 || this.#depth === depthMax || this.#counted.has(value)) return;
+    if (this.#depth >= repeated.depthMax) this.#counted.add(value);
+    this.#depth += 1;
+    this.#addParts(value, weight);
+    this.#depth -= 1;
+  }
+
+  #addParts(value: object, weight: number): void {
+    if (Array.isArray(value)) {
+      if (value.length <= repeated.itemsMax) for (const item of value) this.#add(item, weight);
+      else this.#addSample(value, weight);
+    } else if (ArrayBuffer.isView(value) || value instanceof ArrayBuffer) {
+      this.#counted.add(value);
+      this.dataBytes += weight * value.byteLength;
+    } else if (types.isProxy(value)) return;
+    else if (types.isMap(value) || types.isSet(value)) this.#addCollection(value, weight);
+    else this.#addRecord(value, weight);
+  }
+
+  #addSample(items: readonly unknown[], weight: number): void {
+    this.#counted.add(items);
+    const step = items.length / sampledItems;
+    for (let index = 0; index < sampledItems; index += 1) this.#add(items[Math.floor(index * step)], weight * step);
+  }
+
+  #addCollection(items: ReadonlySet<unknown> | ReadonlyMap<unknown, unknown>, weight: number): void {
+    this.#counted.add(items);
+    const count = Math.min(items.size, sampledItems);
+    const iterator = items[Symbol.iterator]();
+    for (let index = 0; index < count; index += 1) this.#add(iterator.next().value, (weight * items.size) / count);
+  }
+
+  #addRecord(record: object, weight: number): void {
+    const names = Object.keys(record);
+    const isDictionary = names.length > repeated.namesMax;
+    if (isDictionary) {
+      this.#counted.add(record);
+      this.#addSample(names, weight);
+    }
+    const sampled = isDictionary ? names.slice(0, sampledItems) : names;
+    for (const name of sampled)
+      this.#add(Object.getOwnPropertyDescriptor(record, name)?.value, (weight * names.length) / sampled.length);
+  }
+}
+
+function primitiveBytes(value: unknown): number {
+  if (typeof value === "string") return 4 + value.length;
+  if (typeof value === "number") return value === (value | 0) ? 4 : 8;
+  return typeof value === "bigint" ? 8 : 1;
 }

@@ -17,8 +17,9 @@ export function blocksAt(context: TaskContext, index: number): Iterable<readonly
 }
 
 /** Returns all rows of an input, for inputs that are small or needed as a whole. */
-export function rowsAt(context: TaskContext, index: number): unknown[] {
-  return [...blocksAt(context, index)].flat();
+export function rowsAt(context: TaskContext, index: number): readonly unknown[] {
+  const blocks = [...blocksAt(context, index)];
+  return blocks.length > 1 ? blocks.flat() : (blocks[0] ?? []);
 }
 
 /** Returns the elements of blocks, and reads each block when it is needed. */

@@ -168,14 +168,18 @@ export class TransformationsHandle extends RddHandle {
       const what = `cannot change the storage level of a persisted RDD (${this.lineage.keepIn}) to ${level}; call persist on the original RDD`;
       throw new DatasetError("invalid-argument", what);
     }
+    this.host.caches.expectUse(this.lineage, level === "MEMORY_AND_DISK" ? "persist()" : `persist("${level}")`);
     return this.derive({ kind: "persist", input: this.lineage, key: this.host.newKey(), keepIn });
   }
 
   cache(): this {
-    return this.lineage.kind === "persist" ? this : this.persist();
+    if (this.lineage.kind === "persist") return this;
+    this.host.caches.expectUse(this.lineage, "cache()");
+    return this.persist();
   }
 
   unpersist(): void {
+    this.host.caches.expectNoUse(this.lineage);
     if (this.lineage.kind !== "persist") return;
     this.host.kept.delete(this.lineage.key);
     this.host.executor().release(this.lineage.key);

@@ -38,7 +38,7 @@ function runBoth(
   return [generateLoop, chainLoop].map((make) => {
     const own = sink();
     const loop = make({ ...parts, sink: own });
-    for (const batch of batches) loop?.(batch);
+    for (const batch of batches) Array.from(loop!(batch));
     return own;
   });
 }
@@ -102,7 +102,7 @@ test("the error of a function includes the element", () => {
   };
   for (const make of [generateLoop, chainLoop]) {
     const loop = make({ steps: [{ kind: "map", fn: 0 }], closures: [boom], sink: { kind: "push", rows: [] } });
-    expect(() => loop?.([5, 7])).toThrow("boom, while processing the element 7");
+    expect(() => loop?.([5, 7]).next()).toThrow("boom, while processing the element 7");
   }
 });
 
@@ -111,7 +111,7 @@ test("elements that are not pairs and flatMap results that are not lists are ref
   const combine: LoopSink = { kind: "combine", combine: { create: undefined, merge }, table: createKeyedTable() };
   const flatMap: readonly ElementStep[] = [{ kind: "flatMap", fn: 0 }];
   for (const make of [generateLoop, chainLoop]) {
-    expect(() => make({ steps: [], closures, sink: combine })?.([{ a: 1 }])).toThrow("[not-a-pair]");
-    expect(() => make({ steps: flatMap, closures, sink: { kind: "push", rows: [] } })?.([1])).toThrow("got 2");
+    expect(() => make({ steps: [], closures, sink: combine })?.([{ a: 1 }]).next()).toThrow("[not-a-pair]");
+    expect(() => make({ steps: flatMap, closures, sink: { kind: "push", rows: [] } })?.([1]).next()).toThrow("got 2");
   }
 });

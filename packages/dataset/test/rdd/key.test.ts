@@ -1,7 +1,8 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { canonicalKey, hashKey, type Key } from "../../src/rdd/key.ts";
-import { createKeyedTable, cutByKey } from "../../src/rdd/shuffle/keyed-table.ts";
+import { createKeyedTable } from "../../src/rdd/shuffle/keyed-table.ts";
+import { cutByKey } from "../../src/rdd/shuffle/slices.ts";
 
 const plain = { noNullPrototype: true };
 const primitive = fc.oneof(

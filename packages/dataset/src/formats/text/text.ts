@@ -1,3 +1,4 @@
+import { inParallel } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { FileReader, FileVersion } from "../../files/file-access.ts";
 import { versionOf } from "../../files/file-version.ts";
@@ -44,12 +45,10 @@ export async function planTextSplits(
   const files = await findDirectFiles(pattern, signal);
   const totalBytes = files.reduce((sum, file) => sum + file.bytes, 0);
   const splitBytes = Math.max(1, Math.min(splitBytesMax, Math.ceil(totalBytes / partitionsMin)));
-  const splits: TextSplit[] = [];
-  for (const file of files) {
-    const own = splitsOf(file, { splitBytes, encoding: await encodingOfFile(file, encoding, signal) });
-    for (const split of own) splits.push(split);
-  }
-  return splits;
+  const splits = await inParallel(files, async (file) =>
+    splitsOf(file, { splitBytes, encoding: await encodingOfFile(file, encoding, signal) }),
+  );
+  return splits.flat();
 }
 
 /** Number of bytes that show a byte-order mark, or the zeros of UTF-16. */

@@ -7,6 +7,8 @@ import { sortedPositions, type SortOrder } from "./sort-rows.ts";
 const chunkRows = 1024;
 /** Chunks of wide rows have fewer, so that the merge of many runs fits into memory. */
 const chunkBytesMax = 64 * 1024;
+/** A merge reads this many runs at once, or more if their chunks fit into the budget. */
+const mergedRunsMin = 32;
 
 /**
  * Sorts rows; rows with equal keys keep their order. Rows that exceed the memory of the task are spilled to files as
@@ -17,7 +19,8 @@ export async function* sortBlocks(
   order: SortOrder,
   { memory, checkpoint }: TaskContext,
 ): AsyncGenerator<readonly unknown[]> {
-  const runs: Run[] = [];
+  let runs: Run[] = [];
+  let rowsMax = chunkRows;
   let rows: unknown[] = [];
   let bytes = 0;
   for (const block of blocks) {
@@ -26,13 +29,25 @@ export async function* sortBlocks(
     if (memory === undefined) continue;
     bytes += rowBytes(block);
     if (bytes <= memory.bytesMax) continue;
-    runs.push(spillRun(heldRun(rows, order, Math.ceil((rows.length * chunkBytesMax) / bytes)), memory));
+    const fittingRows = Math.min(chunkRows, Math.ceil((rows.length * chunkBytesMax) / bytes));
+    rowsMax = Math.min(rowsMax, fittingRows);
+    runs.push(spillRun(heldRun(rows, order, fittingRows), memory));
     rows = [];
     bytes = 0;
   }
-  runs.push(heldRun(rows, order));
+  runs.push(heldRun(rows, order, chunkRows));
   rows = [];
-  yield* mergeRuns(runs, order.isAscending);
+  const runsMax = Math.max(mergedRunsMin, Math.floor((memory?.bytesMax ?? 0) / chunkBytesMax));
+  while (memory !== undefined && runs.length > runsMax) {
+    const longer: Run[] = [];
+    while (runs.length > 0) {
+      await checkpoint();
+      longer.push(spillRun(mergeRuns(runs.splice(0, runsMax), order, rowsMax), memory));
+    }
+    runs = longer;
+  }
+  const merged = mergeRuns(runs, order, rowsMax);
+  for (let chunk = merged(); chunk !== undefined; chunk = merged()) yield chunk.rows;
 }
 
 /** Returns the next chunk of a sorted sequence; undefined at the end. */
@@ -43,8 +58,7 @@ interface Chunk {
   readonly rows: readonly unknown[];
 }
 
-function heldRun(rows: readonly unknown[], order: SortOrder, rowsMax: number = chunkRows): Run {
-  const count = Math.min(rowsMax, chunkRows);
+function heldRun(rows: readonly unknown[], order: SortOrder, count: number): Run {
   const keys = rows.map((row) => order.keyOf(row));
   const positions = sortedPositions(keys, order.isAscending);
   let next = 0;
@@ -90,7 +104,8 @@ interface Cursor {
 }
 
 /** Merges the runs with a heap of their first rows. */
-function* mergeRuns(runs: readonly Run[], isAscending: boolean): Generator<readonly unknown[]> {
+function mergeRuns(runs: readonly Run[], { isAscending }: SortOrder, rowsMax: number): Run {
+  if (runs.length === 1) return runs[0] as Run;
   const direction = isAscending ? 1 : -1;
   const before = (left: Cursor, right: Cursor): boolean => {
     const byKey = direction * compareKeys(left.chunk.keys[left.next], right.chunk.keys[right.next]);
@@ -102,23 +117,21 @@ function* mergeRuns(runs: readonly Run[], isAscending: boolean): Generator<reado
     if (chunk !== undefined) heap.push({ run, rank, chunk, next: 0 });
   }
   for (let place = (heap.length >> 1) - 1; place >= 0; place -= 1) sink(heap, place, before);
-  while (heap.length > 1) {
-    const batch: unknown[] = [];
-    while (batch.length < chunkRows && heap.length > 1) {
+  return () => {
+    const keys: unknown[] = [];
+    const rows: unknown[] = [];
+    while (rows.length < rowsMax && heap.length > 0) {
       const [least] = heap as [Cursor];
-      batch.push(least.chunk.rows[least.next]);
+      keys.push(least.chunk.keys[least.next]);
+      rows.push(least.chunk.rows[least.next]);
       if (!advance(least)) {
         const moved = heap.pop() as Cursor;
         if (moved !== least) heap[0] = moved;
       }
       sink(heap, 0, before);
     }
-    yield batch;
-  }
-  const [only] = heap;
-  if (only === undefined) return;
-  yield only.chunk.rows.slice(only.next);
-  for (let chunk = only.run(); chunk !== undefined; chunk = only.run()) yield chunk.rows;
+    return rows.length === 0 ? undefined : { keys, rows };
+  };
 }
 
 function advance(cursor: Cursor): boolean {

@@ -1,6 +1,4 @@
-import { markPlainTuples } from "@tutti/runtime";
-import { canonicalKey, hashKey, isComposite } from "../key.ts";
-import { pairError } from "../pair.ts";
+import { canonicalKey, isComposite } from "../key.ts";
 import { TextTable } from "./text-table.ts";
 
 type Pair = [key: unknown, value: unknown];
@@ -17,8 +15,8 @@ export interface KeyedTable {
    */
   add(key: unknown, value: unknown, combine: Combine): void;
   readonly size: () => number;
-  /** Returns some pairs, to estimate the size of the table. */
-  some(countMax: number): unknown[];
+  /** Returns every `step`th pair from the position `first` on, to estimate the size of the table. */
+  sample(first: number, step: number): unknown[];
   /** Returns all pairs and empties the table: texts, other primitive keys, and then the rest, each kind in the order of arrival. */
   drain(): unknown[];
 }
@@ -52,40 +50,27 @@ export function createKeyedTable(): KeyedTable {
       else pair[1] = merge(pair[1], value);
     },
     size: () => texts.keys.length + primitives.size + composites.size,
-    some(countMax) {
+    sample(first, step) {
       const pairs: unknown[] = [];
-      for (const pairsOfKind of [texts.pairs(), primitives.values(), composites.values()]) {
-        for (const pair of pairsOfKind) {
-          if (pairs.length === countMax) return pairs;
-          pairs.push(pair);
-        }
-      }
+      for (let position = first; position < texts.keys.length; position += step)
+        pairs.push([texts.keys[position], texts.values[position]]);
+      let position = texts.keys.length;
+      const visit = (pair: Pair): void => {
+        if (position % step === first) pairs.push(pair);
+        position += 1;
+      };
+      primitives.forEach(visit);
+      composites.forEach(visit);
       return pairs;
     },
     drain() {
-      const pairs = [...texts.pairs(), ...primitives.values(), ...composites.values()];
+      const pairs = texts.keys.map((key, position): Pair => [key, texts.values[position]]);
+      for (const pair of primitives.values()) pairs.push(pair);
+      for (const pair of composites.values()) pairs.push(pair);
       texts = new TextTable();
       primitives.clear();
       composites.clear();
       return pairs;
     },
   };
-}
-
-/** Distributes pairs over slices by the hash of their key. */
-export function cutByKey(pairs: readonly unknown[], sliceCount: number): unknown[][] {
-  const slices = Array.from({ length: sliceCount }, () => markPlainTuples([]));
-  sliceByKey(pairs, slices);
-  return slices;
-}
-
-/** Appends each pair to the slice that the hash of its key selects. */
-export function sliceByKey(pairs: readonly unknown[], slices: readonly unknown[][]): void {
-  for (let index = 0; index < pairs.length; index += 1) {
-    const pair = pairs[index];
-    if (!Array.isArray(pair)) throw pairError(pair);
-    // The shifts make V8 divide integers.
-    const slice = slices[((hashKey(pair[0]) >>> 0) % (slices.length >>> 0)) >>> 0] as unknown[];
-    slice[slice.length] = pair;
-  }
 }

@@ -1,10 +1,20 @@
 import type { AnyFunction } from "@tutti/runtime";
 import { createPrng } from "@tutti/stdx";
 import { elementError } from "../element-error.ts";
+import type { Slices } from "./slices.ts";
 import { compareKeys } from "./sort-order.ts";
 
 /** Size of each partition's sample: twenty keys for each of fifty slices, as in Spark. */
 const sampledKeysMax = 1000;
+
+/**
+ * `[rowCountMark, rowCount]` follows the sample of a partition that has more rows than keys were sampled. It is a valid key, because
+ * workers up to 0.1.6 take it for one.
+ */
+const rowCountMark = "\0tutti: rows of the sample";
+
+/** Partitions whose sizes differ by less than this factor count as equal. Their bounds are even enough, and stay those of 0.1.6. */
+const unevenRatio = 1.5;
 
 export interface KeySampler {
   offer(rows: readonly unknown[]): void;
@@ -29,17 +39,37 @@ export function createKeySampler(keyOf: AnyFunction, seed: number): KeySampler {
         }
       }
     },
-    keys: () => kept,
+    keys: () => (offered > kept.length ? [...kept, [rowCountMark, offered]] : kept),
   };
 }
 
-/** Returns at most `sliceCount - 1` ascending keys that split the sample into parts of equal size. */
-export function chooseBounds(sampledKeys: readonly unknown[], sliceCount: number): unknown[] {
-  // `sort` moves undefined elements to the end regardless of the comparison, so keys are wrapped in objects.
-  const sorted = sampledKeys.map((key) => ({ key })).sort((left, right) => compareKeys(left.key, right.key));
+interface WeightedKey {
+  readonly key: unknown;
+  /** Number of rows for which the key stands. */
+  weight: number;
+}
+
+function weighKeys(samples: readonly unknown[]): WeightedKey[] {
+  const keys: WeightedKey[] = [];
+  for (const key of samples) {
+    if (!Array.isArray(key) || key[0] !== rowCountMark) keys.push({ key, weight: 1 });
+    else for (const one of keys.slice(-sampledKeysMax)) one.weight = (key[1] as number) / sampledKeysMax;
+  }
+  const least = keys.reduce((min, { weight }) => Math.min(min, weight), Infinity);
+  return keys.some(({ weight }) => weight >= unevenRatio * least) ? keys : keys.map(({ key }) => ({ key, weight: 1 }));
+}
+
+/** Returns at most `sliceCount - 1` ascending keys that split the sampled partitions into parts of equal size. */
+export function chooseBounds(samples: readonly unknown[], sliceCount: number): unknown[] {
+  const sorted = weighKeys(samples).sort((left, right) => compareKeys(left.key, right.key));
+  const total = sorted.reduce((sum, { weight }) => sum + weight, 0);
   const bounds: unknown[] = [];
-  for (let slice = 1; slice < sliceCount && sorted.length > 0; slice += 1) {
-    const candidate = sorted[Math.min(sorted.length - 1, Math.floor((slice * sorted.length) / sliceCount))]?.key;
+  let passed = 0;
+  let slice = 1;
+  for (const { key: candidate, weight } of sorted) {
+    passed += weight;
+    if (slice >= sliceCount || passed * sliceCount <= slice * total) continue;
+    slice = Math.max(slice + 1, Math.ceil((passed * sliceCount) / total));
     // Skips equal bounds, because the slices between them would be empty.
     if (bounds.length === 0 || compareKeys(bounds.at(-1), candidate) < 0) bounds.push(candidate);
   }
@@ -50,7 +80,7 @@ export interface BoundedSlices {
   readonly keyOf: AnyFunction;
   /** In ascending order. Slice `i` gets the keys above bound `i - 1`, up to and including bound `i`. */
   readonly bounds: readonly unknown[];
-  readonly slices: readonly unknown[][];
+  readonly slices: Slices;
   readonly isAscending: boolean;
 }
 
@@ -58,7 +88,7 @@ export interface BoundedSlices {
 export function sliceByBounds(rows: readonly unknown[], { keyOf, bounds, slices, isAscending }: BoundedSlices): void {
   for (const row of rows) {
     const place = boundsBelow(bounds, keyFor(keyOf, row));
-    slices[isAscending ? place : slices.length - 1 - place]?.push(row);
+    slices.add(isAscending ? place : slices.lists.length - 1 - place, row);
   }
 }
 

@@ -1,11 +1,12 @@
-import { markPlainTuples, type TaskContext } from "@tutti/runtime";
+import type { TaskContext } from "@tutti/runtime";
 import type { Slicing } from "../program.ts";
 import { rowBytes } from "../row-bytes.ts";
+import { Slices } from "./slices.ts";
 
 /** Buffers the output rows of a task by slice. If they exceed the memory of the task, it emits them early. */
 export interface SliceBuffer {
-  /** Arrays to push rows to. Valid until the next `afterBatch`. */
-  readonly slices: () => readonly unknown[][];
+  /** The slices to add rows to. Valid until the next `afterBatch`. */
+  readonly slices: () => Slices;
   /** Call after adding the rows of a batch. Counts their size, and emits rows if the buffer is too large. */
   readonly afterBatch: (batch: readonly unknown[]) => void;
   /** Returns the rows that were not emitted. */
@@ -20,7 +21,7 @@ export function createShuffleBuffer(context: TaskContext, slicing: Slicing): Sli
 }
 
 export function createSliceBuffer({ memory }: TaskContext, slicing: Slicing, bytesMax: number = Infinity): SliceBuffer {
-  let slices = emptySlices(slicing);
+  let slices = new Slices(slicing);
   let bytes = 0;
   let rowCount = 0;
   return {
@@ -30,14 +31,10 @@ export function createSliceBuffer({ memory }: TaskContext, slicing: Slicing, byt
       if (memory === undefined || batch.length === 0) return;
       bytes += rowBytes(batch);
       if (bytes <= Math.min(bytesMax, memory.bytesMax)) return;
-      memory.emit(slices);
-      slices = emptySlices(slicing);
+      memory.emit(slices.lists);
+      slices = new Slices(slicing);
       bytes = 0;
     },
-    rest: () => ({ slices, rowCount }),
+    rest: () => ({ slices: slices.lists, rowCount }),
   };
-}
-
-function emptySlices({ sliceCount, hasPlainTuples }: Slicing): unknown[][] {
-  return Array.from({ length: sliceCount }, () => (hasPlainTuples ? markPlainTuples([]) : []));
 }

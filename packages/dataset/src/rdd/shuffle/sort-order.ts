@@ -14,13 +14,14 @@ const rankOfArray = 6;
  * arrays element by element. `-0` equals `0`. Throws `unsupported-key` for other values.
  */
 export function compareKeys(left: unknown, right: unknown): number {
+  if (typeof left === "string" && typeof right === "string") return left < right ? -1 : left === right ? 0 : 1;
   const rank = rankOf(left);
   const difference = rank - rankOf(right);
   if (difference !== 0) return difference;
   if (rank === ranks["number"]) return compareNumbers(left as number | bigint, right as number | bigint);
   if (rank === rankOfDate) return compareNumbers((left as Date).getTime(), (right as Date).getTime());
   if (rank === rankOfArray) return compareArrays(left as readonly unknown[], right as readonly unknown[]);
-  return (left as string) < (right as string) ? -1 : (left as string) > (right as string) ? 1 : 0;
+  return Number(left === true) - Number(right === true);
 }
 
 function rankOf(key: unknown): number {

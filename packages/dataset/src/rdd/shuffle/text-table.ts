@@ -16,7 +16,7 @@ export class TextTable {
   /** Values by the position that `find` returns. */
   readonly values: unknown[] = [];
   /** Open addressing with pairs of numbers: a hash and a position. Their count is a power of two. */
-  #slots: Int32Array = new Int32Array(2 * 1024);
+  #slots: Int32Array = new Int32Array(2 * 4);
   #positions: Map<string, number> | undefined;
 
   /** Returns the position of a text, or -1. */
@@ -42,17 +42,17 @@ export class TextTable {
     const position = this.keys.push(text) - 1;
     this.values.push(value);
     if (this.#positions !== undefined) this.#positions.set(text, position);
-    else if (position * 4 > this.#slots.length) this.#grow();
-    else this.#place(hashOf(text), position);
-  }
-
-  *pairs(): Generator<[key: string, value: unknown]> {
-    for (const [position, key] of this.keys.entries()) yield [key, this.values[position]];
+    else {
+      if (position * 4 > this.#slots.length) this.#grow();
+      this.#place(hashOf(text), position);
+    }
   }
 
   #grow(): void {
-    this.#slots = new Int32Array(this.#slots.length * 4);
-    this.keys.forEach((key, position) => this.#place(hashOf(key), position));
+    const old = this.#slots;
+    this.#slots = new Int32Array(old.length * 4);
+    for (let slot = 0; slot < old.length; slot += 2)
+      if (old[slot] !== 0) this.#place(old[slot] as number, old[slot + 1] as number);
   }
 
   #place(hash: number, position: number): void {

@@ -52,3 +52,14 @@ test("the sort is stable for keys of all types", () => {
     { numRuns: 500 },
   );
 });
+
+test("strings with long common parts are sorted as by their comparison, and ties keep their order", () => {
+  const part = fc.constantFrom("", "a", "b", "\0", "\x7f", "\x80", "\uffff", "/pages/2027/", "aaaaaaa");
+  const texts = fc.array(fc.string({ unit: part, maxLength: 5 }), { maxLength: 200, size: "max" });
+  fc.assert(
+    fc.property(texts, fc.constantFrom(1, -1), (keys, direction) => {
+      const expected = [...keys.keys()].sort((left, right) => direction * compareKeys(keys[left], keys[right]));
+      expect([...sortedPositions(keys, direction === 1)]).toEqual(expected);
+    }),
+  );
+});

@@ -20,11 +20,13 @@ function countByMap(texts: readonly string[]): [string, number][] {
   return [...counts];
 }
 
+const pairsOf = ({ keys, values }: TextTable) => keys.map((key, position) => [key, values[position]]);
+
 test("texts are counted as by a Map, in the same order", () => {
   const text = fc.oneof(fc.string({ maxLength: 2 }), fc.string({ unit: "binary", maxLength: 100 }));
   fc.assert(
     fc.property(fc.array(text, { maxLength: 3000, size: "max" }), (texts) => {
-      expect([...count(texts).pairs()]).toEqual(countByMap(texts));
+      expect(pairsOf(count(texts))).toEqual(countByMap(texts));
     }),
     { seed: 7, numRuns: scaled(12) },
   );
@@ -33,7 +35,7 @@ test("texts are counted as by a Map, in the same order", () => {
 test("thousands of long texts that differ only in the middle take no longer than others", () => {
   const texts = Array.from({ length: 100_000 }, (_, index) => `${"a".repeat(40)}${index}${"b".repeat(40)}`);
   const startedAtMs = performance.now();
-  expect([...count(texts).pairs()]).toEqual(countByMap(texts));
+  expect(pairsOf(count(texts))).toEqual(countByMap(texts));
   // Comparing each with all others takes many times as long.
   expect(performance.now() - startedAtMs).toBeLessThan(5000);
 });

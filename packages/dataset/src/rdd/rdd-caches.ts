@@ -1,0 +1,88 @@
+import { untilAborted } from "../base/aborted.ts";
+import { UnusedCache } from "../base/unused-cache.ts";
+import { nodesOf, sourcesOf, type Lineage } from "./lineage.ts";
+import type { PlanOptions } from "./plan-job.ts";
+
+type Persisted = Extract<Lineage, { kind: "persist" }>;
+
+interface CacheJob<T> {
+  /** Ends the wait for other jobs. */
+  readonly signal: AbortSignal;
+  /** Opens the sources. It may be called again, with its earlier result. */
+  readonly plan: (earlier: PlanOptions | undefined) => Promise<PlanOptions>;
+  readonly run: (plan: PlanOptions, waitedMs: number) => Promise<T>;
+}
+
+/** Follows the persisted RDDs of a context until the executor keeps them. */
+export class RddCaches {
+  readonly #isKept: (key: string) => boolean;
+  /** By key: the end of the job that computes a persisted RDD. */
+  readonly #computing: Map<string, Promise<void>> = new Map();
+  /** By the RDD on which `persist` was called. */
+  readonly #unused: WeakMap<Lineage, UnusedCache> = new WeakMap();
+
+  constructor(kept: ReadonlyMap<string, unknown>) {
+    this.#isKept = (key) => kept.has(key);
+  }
+
+  expectUse(original: Lineage, call: string): void {
+    if (!this.#unused.has(original)) this.#unused.set(original, new UnusedCache("RDD", call));
+  }
+
+  /** Takes a persisted RDD or its original. */
+  expectNoUse(lineage: Lineage): void {
+    this.#unused.delete(lineage.kind === "persist" ? lineage.input : lineage);
+  }
+
+  /** Warns if an action computes an RDD again whose persisted form was never used. */
+  noteAction(lineage: Lineage): void {
+    const nodes = nodesOf(lineage, this.#isKept);
+    for (const node of nodes) if (node.kind === "persist") this.expectNoUse(node);
+    for (const node of nodes) this.#unused.get(node)?.countComputation();
+  }
+
+  /**
+   * Runs a job as the only one that computes its persisted RDDs. It first waits for the jobs that compute any of them. If those fail, it
+   * computes the RDDs itself.
+   */
+  async runAlone<T>(lineage: Lineage, job: CacheJob<T>): Promise<T> {
+    let plan: PlanOptions | undefined;
+    let waitedMs = 0;
+    for (;;) {
+      // A job must not claim an RDD for which one of its own frames would then wait.
+      if (plan !== undefined || this.#mayFramesReadMissing(lineage)) plan = await job.plan(plan);
+      const keys = this.#missing(lineage).map(({ key }) => key);
+      const others = keys.flatMap((key) => this.#computing.get(key) ?? []);
+      if (others.length === 0)
+        return await this.#claim(keys, async () => await job.run(plan ?? (await job.plan(undefined)), waitedMs));
+      const startedAtMs = performance.now();
+      await untilAborted(() => Promise.all(others), job.signal);
+      waitedMs += performance.now() - startedAtMs;
+    }
+  }
+
+  async #claim<T>(keys: readonly string[], work: () => Promise<T>): Promise<T> {
+    const end = Promise.withResolvers<void>();
+    for (const key of keys) this.#computing.set(key, end.promise);
+    try {
+      return await work();
+    } finally {
+      for (const key of keys) this.#computing.delete(key);
+      end.resolve();
+    }
+  }
+
+  #missing(lineage: Lineage): Persisted[] {
+    return nodesOf(lineage, this.#isKept).flatMap((node) =>
+      node.kind === "persist" && !this.#isKept(node.key) ? node : [],
+    );
+  }
+
+  /** Opening a frame can run jobs on any RDD, except on those that are computed from that frame. */
+  #mayFramesReadMissing(lineage: Lineage): boolean {
+    const countFrames = (node: Lineage): number =>
+      sourcesOf(node, this.#isKept).filter(({ kind }) => kind === "frame").length;
+    const frameCount = countFrames(lineage);
+    return frameCount > 0 && this.#missing(lineage).some((node) => countFrames(node) < frameCount);
+  }
+}
