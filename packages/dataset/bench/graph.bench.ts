@@ -4,7 +4,7 @@ import path from "node:path";
 import type { Benchmark } from "@tutti/testkit";
 import { createGraph, type Graph } from "../src/graph/index.ts";
 import { createContext, type Context } from "../src/index.ts";
-import { startGraphX } from "./start-graphx.ts";
+import { startSparkProgram } from "./spark-program.ts";
 
 const edgeCount = 1_000_000;
 const rounds = 10;
@@ -21,7 +21,7 @@ export const benchmark: Benchmark = {
     const tutti = createContext({ threads: 2 });
     const rows = await edgesOf(tutti, edgeCount).collect();
     await writeFile(edgeFile, rows.map(({ source, target }) => `${source} ${target}\n`).join(""));
-    const graphX = await startGraphX(edgeFile);
+    const graphX = await startSparkProgram("graph-on-spark.java", edgeFile);
     const graph = createGraph({ edges: edgesOf(tutti, edgeCount) });
     const shared = { unit: "edges", unitCount: edgeCount, reference: "GraphX on the JVM", targetRatioMax: 1 };
     return {

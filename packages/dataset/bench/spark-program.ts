@@ -7,21 +7,21 @@ import { openedForSpark } from "../test/spark/start-spark.ts";
 
 const version = "4.0.1";
 
-/** GraphX in a Java process, with a graph that it has read and keeps in memory. */
-export interface GraphX {
+/** A Java program with Spark and GraphX. It prints a line when it is ready, and one for each command. */
+export interface SparkProgram {
   readonly processId: number;
-  /** Runs an algorithm and returns its answer as a line. */
+  /** Runs a command and returns its result. */
   readonly ask: (command: string) => Promise<string>;
   readonly stop: () => Promise<void>;
 }
 
-/** Starts GraphX on a file with the source and the target of an edge on each line. */
-export async function startGraphX(edgeFile: string): Promise<GraphX> {
+/** Starts a source file of this folder, with the path of its input. */
+export async function startSparkProgram(file: string, input: string): Promise<SparkProgram> {
   const fetched = fetchFromMaven(`spark-graphx-${version}`, [
     { group: "org.apache.spark", name: "spark-graphx_2.13", version },
   ]);
-  const program = path.join(import.meta.dirname, "graph-on-spark.java");
-  const child = spawn("java", ["-Xmx4g", ...openedForSpark, "-cp", fetched.classPath, program, edgeFile], {
+  const program = path.join(import.meta.dirname, file);
+  const child = spawn("java", ["-Xmx4g", ...openedForSpark, "-cp", fetched.classPath, program, input], {
     env: { ...process.env, SPARK_LOCAL_IP: "127.0.0.1" },
     stdio: ["pipe", "pipe", "pipe"],
   });
@@ -31,7 +31,7 @@ export async function startGraphX(edgeFile: string): Promise<GraphX> {
   const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
   const nextLine = async (): Promise<string> => {
     const { value, done } = await lines.next();
-    if (done === true) throw new Error(`GraphX ended: ${log}`);
+    if (done === true) throw new Error(`${file} ended: ${log}`);
     return value;
   };
   await nextLine();
