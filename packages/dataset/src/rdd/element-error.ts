@@ -1,6 +1,6 @@
 import { RuntimeError } from "@tutti/runtime";
 import { messageOf } from "@tutti/stdx";
-import { isRuntimeError } from "../base/dataset-error.ts";
+import { DatasetError, isRuntimeError } from "../base/dataset-error.ts";
 import { hideSecrets } from "../base/hide-secrets.ts";
 import { shorten } from "../base/shorten.ts";
 
@@ -15,6 +15,7 @@ export function elementError(thrown: unknown, element: unknown): RuntimeError {
 /** Adds the file that a task reads to the error of one of its steps. Errors of the executor stay, because their codes decide about retries. */
 export function withInputFile(thrown: unknown, file: string | undefined): unknown {
   if (file === undefined || (isRuntimeError(thrown) && thrown.code !== "task-failed")) return thrown;
+  if (thrown instanceof DatasetError && thrown.code === "write-failed") return thrown;
   return new RuntimeError("task-failed", `${messageOf(thrown)}, in the input file ${hideSecrets(file)}`, {
     cause: thrown,
   });

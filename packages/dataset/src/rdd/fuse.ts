@@ -2,7 +2,7 @@ import type { AnyFunction } from "@tutti/runtime";
 import { DatasetError } from "../base/dataset-error.ts";
 import { shorten } from "../base/shorten.ts";
 import type { Copier } from "../plan/value-copier.ts";
-import { BatchGauge } from "./batch-gauge.ts";
+import { BatchGauge, readAhead } from "./batch-gauge.ts";
 import { elementError } from "./element-error.ts";
 import { isComposite } from "./key.ts";
 import type { Combine, KeyedTable } from "./shuffle/keyed-table.ts";
@@ -40,8 +40,8 @@ export function createLoop(parts: LoopParts): Loop {
   return generateLoop(parts) ?? chainLoop(parts);
 }
 
-/** A generated loop that gets its sink with each call. */
-type SharedLoop = (batch: readonly unknown[], sink: LoopSink, gauge: BatchGauge) => Generator<void>;
+/** A generated loop that gets its sink with each call. `gauge` measures the rows for the sink, and `ahead` those of iterators. */
+type SharedLoop = (batch: readonly unknown[], sink: LoopSink, gauge: BatchGauge, ahead: BatchGauge) => Generator<void>;
 
 /**
  * Generated loops of each stage by their steps. The tasks of a stage share closures in a thread, so later tasks reuse
@@ -58,7 +58,8 @@ export function generateLoop({ steps, closures, sink }: LoopParts): Loop | undef
   if (loop === undefined) return undefined;
   loops.set(name, loop);
   const gauge = new BatchGauge();
-  return (batch) => loop(batch, sink, gauge);
+  const ahead = new BatchGauge();
+  return (batch) => loop(batch, sink, gauge, ahead);
 }
 
 function compileLoop(
@@ -76,7 +77,7 @@ function compileLoop(
     throw thrown;
   }
   const fns = steps.map((step) => closures[step.fn]);
-  return make(fns, { elementError, checkIterable, pairError, isComposite });
+  return make(fns, { elementError, checkIterable, readAhead, pairError, isComposite });
 }
 
 function codeOf(steps: readonly ElementStep[], sinkKind: LoopSink["kind"]): string {
@@ -94,7 +95,7 @@ function codeOf(steps: readonly ElementStep[], sinkKind: LoopSink["kind"]): stri
         body += `const ${next} = f${index}(${value});\n`;
         break;
       case "flatMap":
-        body += `for (const ${next} of checkIterable(f${index}(${value}))) {\n`;
+        body += `for (const ${next} of readAhead(checkIterable(f${index}(${value})), ahead)) {\n`;
         close += "}";
         break;
       default:
@@ -105,9 +106,9 @@ function codeOf(steps: readonly ElementStep[], sinkKind: LoopSink["kind"]): stri
   const { before, each, after, resume = "" } = sinkCode(sinkKind, value);
   const pause = mayGrow(steps, sinkKind) ? `if (gauge.isFullWith(${value})) { yield; ${resume} }` : "";
   return `"use strict";
-const { elementError, checkIterable, pairError, isComposite } = helpers;
+const { elementError, checkIterable, readAhead, pairError, isComposite } = helpers;
 ${steps.map((_, index) => `const f${index} = fns[${index}];`).join("\n")}
-return function* (batch, sink, gauge) {
+return function* (batch, sink, gauge, ahead) {
 gauge.reset();
 ${before}
 let index = 0;
@@ -166,7 +167,8 @@ if (position >= 0) values[position] = merge(values[position], pair[1]);
 else texts.add(key, create === undefined ? pair[1] : create(pair[1]));
 } else if (isComposite(key)) sink.table.add(key, pair[1], combine);
 else {
-const known = map.get(key);
+// The key of a pair of numbers may be stored as a double, which a Map looks up more slowly.
+const known = typeof key === "number" && key === (key | 0) ? map.get(key | 0) : map.get(key);
 if (known !== undefined) known[1] = merge(known[1], pair[1]);
 else map.set(key, [key === 0 ? 0 : key, create === undefined ? pair[1] : create(pair[1])]);
 }`,
@@ -178,6 +180,7 @@ else map.set(key, [key === 0 ? 0 : key, create === undefined ? pair[1] : create(
 /** Fallback without code generation, which interprets the steps. */
 export function chainLoop({ steps, closures, sink }: LoopParts): Loop {
   const gauge = mayGrow(steps, sink.kind) ? new BatchGauge() : undefined;
+  const ahead = new BatchGauge();
   const take = sinkCall(sink);
   function* run(row: unknown, firstStep: number): Generator<void> {
     let value = row;
@@ -186,7 +189,7 @@ export function chainLoop({ steps, closures, sink }: LoopParts): Loop {
       const call = closures[fn] as Call;
       const made = call(value);
       if (kind === "flatMap") {
-        for (const one of checkIterable(made)) yield* run(one, index + 1);
+        for (const one of readAhead(checkIterable(made), ahead)) yield* run(one, index + 1);
         return;
       }
       if (kind === "map") value = made;

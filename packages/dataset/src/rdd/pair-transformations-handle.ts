@@ -130,11 +130,14 @@ export class PairTransformationsHandle extends TransformationsHandle {
   #joined(operation: JoinName, other: unknown, options: PartitionOptions | undefined): this {
     const keepsLeft = operation === "leftOuterJoin" || operation === "fullOuterJoin";
     const keepsRight = operation === "rightOuterJoin" || operation === "fullOuterJoin";
-    // A generator, because the pairs of a key can be far more than its values.
-    const pairs = declareReading(function* ([key, [left, right]]: Grouped) {
+    const pairs = declareReading(([key, [left, right]]: Grouped) => {
       const ones = keepsRight && left.length === 0 ? [undefined] : left;
       const twos = keepsLeft && right.length === 0 ? [undefined] : right;
-      for (const one of ones) for (const two of twos) yield [key, [one, two]];
+      if (twos.length === 1 && ones.length < 1024) return ones.map((one) => [key, [one, twos[0]]]);
+      // The pairs of a key can be far more than its values.
+      return (function* () {
+        for (const one of ones) for (const two of twos) yield [key, [one, two]];
+      })();
     });
     const groups = this.cogrouped(checkRdd(operation, other), checkPartitionOptions(operation, options));
     return groups.#keepingKeys("flatMap", pairs);

@@ -86,7 +86,8 @@ function wholePartition(fn: WholeFunction, index: number): AwaitedOperator {
     },
     async end() {
       const made = await fn(all, index);
-      if (typeof made !== "object" || made === null || !(Symbol.asyncIterator in made)) return checkIterable(made);
+      if (typeof made !== "object" || made === null || !(Symbol.asyncIterator in made))
+        return Array.isArray(made) ? (made as unknown[]) : [...checkIterable(made)];
       return await gather(made as AsyncIterable<unknown>);
     },
   };

@@ -42,6 +42,19 @@ export class RddCaches {
   }
 
   /**
+   * Returns the persisted RDDs that need jobs of their own before an action. Side effects and asynchronous functions can take any time, or
+   * wait for another action, so they must not run while others wait for a cache. A cache only in memory might be computed in vain.
+   */
+  toFillFirst(lineage: Lineage, hasEffects: boolean): readonly Lineage[] {
+    const nodes = nodesOf(lineage, () => true);
+    const mayWait = nodes.some((node) => node.kind === "mapPartitions" && node.summary === undefined);
+    if (!hasEffects && !mayWait) return [];
+    return nodes.filter(
+      (node) => node.kind === "persist" && node.keepIn !== "memory" && !node.isReadOnly && !this.#isKept(node.key),
+    );
+  }
+
+  /**
    * Runs a job as the only one that computes its persisted RDDs. It first waits for the jobs that compute any of them. If those fail, it
    * computes the RDDs itself.
    */

@@ -75,6 +75,11 @@ export interface RunParts {
   readonly select?: (job: FinalJob) => FinalJob;
 }
 
+interface JobNames {
+  readonly name: string;
+  readonly label: string;
+}
+
 /** Base class of transformations and actions. Each transformation creates a new handle with a new lineage node. */
 export class RddHandle {
   protected readonly host: RddHost;
@@ -110,22 +115,34 @@ export class RddHandle {
     const label = jobLabel(name);
     try {
       if (parts.select === undefined) this.host.caches.noteAction(this.lineage);
-      const run = (): Promise<JobResult> => retryLostOutputs(() => this.#runOnce({ name, label }, parts));
-      return await run().catch((thrown: unknown) => {
-        if (!isFromOldWorker(thrown)) throw thrown;
-        this.host.hasOldWorkers = true;
-        return run();
-      });
+      const { options, parent, splits, hasEffects = false } = parts;
+      const filling: RunParts = {
+        sink: { kind: "count" },
+        options,
+        ...(parent && { parent }),
+        ...(splits && { splits }),
+      };
+      for (const cache of this.host.caches.toFillFirst(this.lineage, hasEffects))
+        await this.derive(cache).#runWithRetries({ name, label }, filling);
+      return await this.#runWithRetries({ name, label }, parts);
     } catch (thrown) {
       const error = DatasetError.from(thrown);
       throw parts.hasEffects === true ? asMaybeApplied(error) : error;
     }
   }
 
-  async #runOnce(
-    { name, label }: { readonly name: string; readonly label: string },
-    parts: RunParts,
-  ): Promise<JobResult> {
+  async #runWithRetries(names: JobNames, parts: RunParts): Promise<JobResult> {
+    const run = (): Promise<JobResult> => retryLostOutputs(() => this.#runOnce(names, parts));
+    try {
+      return await run();
+    } catch (thrown) {
+      if (!isFromOldWorker(thrown)) throw thrown;
+      this.host.hasOldWorkers = true;
+      return await run();
+    }
+  }
+
+  async #runOnce({ name, label }: JobNames, parts: RunParts): Promise<JobResult> {
     const { options, parent = QueryScope.ofCaller(options?.signal) } = parts;
     const timeoutMs = options?.timeoutMs;
     // This throws if the context is closed.

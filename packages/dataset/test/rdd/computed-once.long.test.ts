@@ -56,14 +56,26 @@ describe.each([0, 2])("with %i threads", (threads) => {
     await expect(endless).rejects.toMatchObject({ code: "canceled" });
   });
 
+  test("an action does not wait for the side effects of the one that has filled its cache", async () => {
+    const cached = draws().coalesce(1).cache();
+    const first = new AbortController();
+    const endless = cached
+      .flatMap(function* () {
+        for (;;) yield 0;
+      })
+      .foreach(() => undefined, { signal: first.signal });
+    expect(await cached.count()).toBe(40);
+    first.abort();
+    await expect(endless).rejects.toMatchObject({ code: "canceled" });
+  });
+
   test("a job can read a cache both directly and through a frame", async () => {
     const cached = draws()
       .map((x) => ({ x }))
       .cache();
     const both = cached
       .toDF(struct({ x: t.double }))
-      .rdd
-      .union(cached)
+      .rdd.union(cached)
       .distinct();
     expect(await Promise.all([both.count(), both.count()])).toEqual([40, 40]);
   });

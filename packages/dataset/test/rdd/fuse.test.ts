@@ -115,3 +115,20 @@ test("elements that are not pairs and flatMap results that are not lists are ref
     expect(() => make({ steps: flatMap, closures, sink: { kind: "push", rows: [] } })?.([1]).next()).toThrow("got 2");
   }
 });
+
+test.each([3, 200_000])("a generator of %i objects can complete each after it has yielded it", (count) => {
+  function* sessions() {
+    for (let index = 0; index < count; index += 1) {
+      const session = { isComplete: false };
+      yield session;
+      session.isComplete = true;
+    }
+  }
+  const steps: ElementStep[] = [
+    { kind: "flatMap", fn: 0 },
+    { kind: "filter", fn: 1 },
+  ];
+  const parts = { steps, closures: [sessions, (session: { isComplete: boolean }) => session.isComplete] };
+  for (const sink of runBoth(parts, [[0]], () => ({ kind: "count", rowCount: 0 })))
+    expect(sink).toMatchObject({ rowCount: count });
+});
