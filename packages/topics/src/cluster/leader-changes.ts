@@ -96,7 +96,7 @@ export class LeaderChanges implements Changes {
   /** Makes all members continue a partition after the records in this member's files. */
   async adopt(partition: Partition, nowMs: number): Promise<void> {
     const state = (await partition.log.stateOfDisk()).store();
-    await this.#send({ kind: "adopt", place: placeOf(partition), state, nowMs });
+    await this.#send({ kind: "adopt", target: placeOf(partition), state, nowMs });
   }
 
   async clean(nowMs: number): Promise<void> {

@@ -165,9 +165,10 @@ export class ReplicatedTopics implements Machine {
     if (change.kind === "put") return this.#put(change.entries);
     // Other members may succeed, and this one tries it again.
     if (change.kind === "clean") return this.#clean(change.nowMs).catch(() => undefined);
-    const { topic } = change.place;
+    const place = change.kind === "adopt" ? change.target : change.place;
+    const { topic } = place;
     return this.#topicTurns.start(topic, () => {
-      const partition = this.#find(change.place);
+      const partition = this.#find(place);
       if (partition !== undefined) return this.#changeRecords(partition, change, batch);
       return Promise.reject(new TopicsError("unknown-topic", `topic ${topic} was deleted concurrently`));
     });
