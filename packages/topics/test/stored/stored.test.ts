@@ -1,7 +1,7 @@
-import { readFile, rm } from "node:fs/promises";
+import { mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { unpackStored } from "@tutti/testkit";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { openTopics } from "../../src/index.ts";
 import { readAll } from "../read-all.ts";
 
@@ -39,4 +39,15 @@ test("topics that release 0.1.1 stored are opened, although its process was kill
   expect((await readAll(orders, { partition: 0 })).at(-1)?.value).toBe("after");
   await topics.close();
   await rm(directory, { recursive: true });
+});
+
+test("the empty file orphan of release 0.1.7 keeps a folder that would count as a deleted topic", async () => {
+  const directory = await unpackStored(new URL("0.1.1.json", import.meta.url));
+  onTestFinished(() => rm(directory, { recursive: true }));
+  for (const name of ["lost~0", "deleted~0"]) await mkdir(path.join(directory, name));
+  await writeFile(path.join(directory, "lost~0/orphan"), "");
+  await (await openTopics({ directory })).close();
+  const names = await readdir(directory);
+  expect(names).toContain("lost~0");
+  expect(names).not.toContain("deleted~0");
 });
