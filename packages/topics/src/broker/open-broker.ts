@@ -60,10 +60,17 @@ export async function openBroker(options: OpenOptions): Promise<Broker> {
         options.warn(`topic ${name}: the folder ${folder} is missing, so the topic starts empty`);
       await table.set(name, stored);
     }
-    const counter = entries.find(({ key }) => key[0] === "counter" && key[1] === "topic-id")?.value;
-    const nextId = (counter as number | undefined) ?? 0;
+    const counterOf = (name: string): number =>
+      Number(entries.find(({ key }) => key[0] === "counter" && key[1] === name)?.value ?? 0);
+    const nextId = counterOf("topic-id");
     await table.removeDeleted(nextId);
-    await table.keepOrphans(nextId);
+    const hasOrphans = (await table.keepOrphans(nextId)) > nextId;
+    if (hasOrphans) {
+      // A new topic with the same name and id continues in such a folder. The batches of a producer whose id was used there
+      // would be dropped as retries. As in a repair, the time is greater than those ids.
+      const value = Math.max(Math.floor(clock.nowMs()), counterOf("producer-id"));
+      await journal.put([{ key: ["counter", "producer-id"], value }]);
+    }
   } catch (thrown) {
     await changes.close();
     throw thrown;

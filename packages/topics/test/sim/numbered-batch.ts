@@ -5,7 +5,7 @@ import { encodeRecords } from "../../src/core/records.ts";
  * Returns a batch with a sequence, as those of Kafka's idempotent producers. The record's value is the sequence. -1: a batch
  * without one.
  */
-export function numberedBatch(sequence: number, nowMs: number): Uint8Array {
+export function numberedBatch(sequence: number, nowMs: number, producerId: number = 77): Uint8Array {
   const value = new TextEncoder().encode(`${sequence}`);
   const record = { offsetDelta: 0, timestampDelta: 0, key: null, value, headers: [] };
   const fields = {
@@ -18,7 +18,7 @@ export function numberedBatch(sequence: number, nowMs: number): Uint8Array {
     firstTimestampMs: nowMs,
     timestampMsMax: nowMs,
     recordCount: 1,
-    producerId: sequence < 0 ? -1 : 77,
+    producerId: sequence < 0 ? -1 : producerId,
     producerEpoch: 0,
     baseSequence: sequence,
   };
