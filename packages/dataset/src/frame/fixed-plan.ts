@@ -5,10 +5,15 @@ import { maySort, randomCall } from "../plan/text-facts.ts";
 import type { FrameSession } from "./session/frame-session.ts";
 import { readsStream } from "./session/stream-batches.ts";
 
-/** Fixes the random values that order or select the rows of a plan, and those of the column `by`, for all later actions. */
-export function fixedPlan(input: PlanNode, by?: Expression): PlanNode {
+/** Fixes the random values that order or select the rows of a plan, and those of the columns `by` and `names`, for all later actions. */
+export function fixedPlan(input: PlanNode, by?: Expression, names: readonly string[] = []): PlanNode {
   const attachment = Object.freeze({ id: crypto.randomUUID() });
-  return Object.freeze({ kind: "rename", input, names: [], fixes: { attachment, ...(by !== undefined && { by }) } });
+  return Object.freeze({
+    kind: "rename",
+    input,
+    names: [],
+    fixes: { attachment, names, ...(by !== undefined && { by }) },
+  });
 }
 
 /**

@@ -107,6 +107,8 @@ export type PlanShape =
 export interface FixedInput {
   readonly attachment: Attachment;
   readonly by?: Expression;
+  /** Further columns, in lower case. The input need not have them. */
+  readonly names?: readonly string[];
 }
 
 /** A text in Spark SQL, with all that its names stand for. */

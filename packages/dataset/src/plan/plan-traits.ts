@@ -1,7 +1,8 @@
 import { volatilityOf } from "./functions/registry.ts";
 import { isNumbered } from "./physical/other-rows.ts";
+import type { Attachment } from "./plan-node.ts";
 import type { Resolved, ResolvedCall, ResolvedPlan } from "./resolved-plan.ts";
-import { maySort, randomCall } from "./text-facts.ts";
+import { maySort, pickingCall, randomCall, sampleClause } from "./text-facts.ts";
 import { walkExpression } from "./walk-expression.ts";
 import { expressionsOf, foldPlan, inputsOf, subqueriesOf } from "./walk-plan.ts";
 
@@ -14,6 +15,9 @@ import { expressionsOf, foldPlan, inputsOf, subqueriesOf } from "./walk-plan.ts"
  * - `state`: a table of a stream, or the previous level of a recursion.
  */
 export type Trait = "draws" | "positions" | "picks" | "sorts" | "state";
+
+/** The rows that a function computes from a frame with a sort. They are stored in the order of that frame. */
+export const sortedAttachments: WeakSet<Attachment> = new WeakSet();
 
 const known = new WeakMap<ResolvedPlan, ReadonlySet<Trait>>();
 
@@ -39,8 +43,13 @@ function collectTraits(node: ResolvedPlan, ofParts: readonly ReadonlySet<Trait>[
   if (node.kind === "input") traits.add("state");
   if (node.kind === "sample") traits.add("positions");
   if (node.kind === "distinct" && node.on !== undefined) traits.add("picks");
-  if (node.kind === "sort" || (node.kind === "sql" && maySort(node))) traits.add("sorts");
-  if (node.kind === "sql" && randomCall.test(node.parts.join(" "))) traits.add("draws");
+  if (node.kind === "sort" || (node.kind === "local" && sortedAttachments.has(node.attachment))) traits.add("sorts");
+  if (node.kind === "sql") {
+    const sql = node.parts.join(" ");
+    if (maySort(node)) traits.add("sorts");
+    if (randomCall.test(sql) || sampleClause.test(sql)) traits.add("draws");
+    if (pickingCall.test(sql)) traits.add("picks");
+  }
   const look = (one: Resolved): void => {
     if (isDraw(one)) traits.add("draws");
     if (isPositional(one)) traits.add("positions");

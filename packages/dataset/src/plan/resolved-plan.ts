@@ -61,8 +61,8 @@ export interface Watermark {
 export interface FixedValues {
   /** Its id is the seed. */
   readonly attachment: Attachment;
-  /** Position of a column whose random values are fixed, too. */
-  readonly column: number | undefined;
+  /** Positions of the columns whose random values are fixed, too. */
+  readonly columns: readonly number[];
 }
 
 export type ResolvedPlanShape =

@@ -27,6 +27,14 @@ export interface TextFacts {
 /** Stands among the names of {@link TextFacts} for the random values that the text itself draws. */
 export const drawnName = "\0random";
 
+/** Stands among the names of {@link TextFacts} for aggregates that depend on the order of their rows. */
+export const pickedName = "\0picked";
+
+export const pickingCall: RegExp =
+  /\b(?:first|last|any_value|arbitrary|list|array_agg|string_agg|listagg|group_concat)\s*\(/i;
+
+export const sampleClause: RegExp = /\b(?:using\s+sample|tablesample)\b/i;
+
 export const randomCall: RegExp = /\b(?:random|randn?|uuid|uuidv4|uuidv7|gen_random_uuid)"?\s*\(\s*\)/i;
 
 /** True if a text has the words `ORDER BY` outside of a window. */

@@ -1,6 +1,6 @@
-import { engineTokens } from "../../frame/sql/engine-tokens.ts";
+import { engineTokens, type EngineToken } from "../../frame/sql/engine-tokens.ts";
 import type { TextPlan } from "../../plan/resolved-plan.ts";
-import { drawnName, randomCall, type TextFacts } from "../../plan/text-facts.ts";
+import { drawnName, pickedName, pickingCall, randomCall, type TextFacts } from "../../plan/text-facts.ts";
 import type { EngineConnection } from "./engine-connection.ts";
 import { childOf, childrenOf, functionNameOf, lower, nodesBelow, parseSql, type SyntaxNode } from "./sql-syntax.ts";
 import { aggregateNames, combiningClause, inputNamesOf, windowClause } from "./text-flow.ts";
@@ -29,7 +29,11 @@ export async function parseTextFacts(text: TextPlan, connection: EngineConnectio
     order: orderOfQuery(query, scope),
     withoutTies: withoutTies(text, query, scope),
     useCounts: inputNamesOf(text).map((name) => tables.filter((table) => table === lower(name)).length),
-    selecting: [...nodes.flatMap(selectingNames), ...(comparesRows ? text.schema.map(({ name }) => lower(name)) : [])],
+    selecting: [
+      ...nodes.flatMap(selectingNames),
+      ...(nodes.some(drawsSample) ? [drawnName] : []),
+      ...(comparesRows ? text.schema.map(({ name }) => lower(name)) : []),
+    ],
     isLimited: nodes.some((node) => modifiersOf(node, "LIMIT").length > 0),
     ordering: namesIn(nodes.flatMap((node) => modifiersOf(node, "ORDER"))),
     sources,
@@ -47,8 +51,14 @@ function isUnionAll(query: SyntaxNode): boolean {
 function namesIn(parts: readonly SyntaxNode[]): readonly string[] {
   return nodesBelow(parts).flatMap((node) => {
     if (node["class"] === "COLUMN_REF") return (node["column_names"] as readonly string[]).map(lower);
+    if (pickingCall.test(`${functionNameOf(node)}()`)) return [pickedName];
     return randomCall.test(`${functionNameOf(node)}()`) ? [drawnName] : [];
   });
+}
+
+/** True for a query or a table with a sample that has no seed. */
+function drawsSample(node: SyntaxNode): boolean {
+  return childOf(node, "sample")["seed"] === -1;
 }
 
 function selectingNames(node: SyntaxNode): readonly string[] {
@@ -88,21 +98,55 @@ function orderOfTable(table: SyntaxNode, scope: Scope): Order {
   return ["TABLE_FUNCTION", "EXPRESSION_LIST", "EMPTY", "SHOW_REF"].includes(String(table["type"])) ? "inputs" : "none";
 }
 
-/** Appends keys to the outermost `ORDER BY`: the position of the row if it has one, and otherwise all columns. */
-function withoutTies({ parts, schema }: TextPlan, query: SyntaxNode, scope: Scope): TextFacts["withoutTies"] {
+/** Returns the query whose sort orders the result: the outermost one, or else the only one that has a sort. */
+function sortingQuery(root: SyntaxNode, scope: Scope): SyntaxNode | undefined {
+  if (modifiersOf(root, "ORDER").length > 0) return root;
+  const sorting = nodesBelow([root]).filter((node) => modifiersOf(node, "ORDER").length > 0);
+  return sorting.length === 1 && orderOfQuery(root, scope) === "sorted" ? sorting[0] : undefined;
+}
+
+/** Returns the tokens of the first subquery that has a sort, without those in brackets, and with its closing bracket. */
+function sortedSubquery(tokens: readonly EngineToken[]): readonly EngineToken[] {
+  for (const [index, { text, depth }] of tokens.entries()) {
+    if (text !== "(" || !/^(?:select|from|with)$/.test(tokens[index + 1]?.text ?? "")) continue;
+    const close = tokens.findIndex((token, at) => at > index && token.depth === depth);
+    const own = tokens.slice(index + 1, close + 1).filter((token) => token.depth <= depth + 1);
+    if (own.some((token) => token.text === "order")) return own;
+  }
+  return [];
+}
+
+/** Returns sort keys for all columns of a subquery. Empty: they are unknown. */
+function columnKeys(query: SyntaxNode, scope: Scope): readonly (number | string)[] {
+  const items = childrenOf(query, "select_list");
+  if (!items.some((item) => item["class"] === "STAR")) return items.map((_, index) => index + 1);
+  const { from_table: _from, cte_map: _ctes, ...clauses } = query;
+  return /^(?:GROUP BY|the aggregate)/.test(combiningClause(clauses, scope) ?? "") ? [] : ["COLUMNS(*)"];
+}
+
+/** Appends keys to the `ORDER BY` of the result: the position of the row if it has one, and otherwise all columns. */
+function withoutTies({ parts, schema }: TextPlan, root: SyntaxNode, scope: Scope): TextFacts["withoutTies"] {
+  const query = sortingQuery(root, scope);
+  if (query === undefined) return undefined;
   const sql = parts.join("\0");
-  const tokens = engineTokens(sql).filter(({ depth }) => depth === 0);
+  const all = engineTokens(sql);
+  const tokens = query === root ? all.filter(({ depth }) => depth === 0) : sortedSubquery(all);
   const by = tokens.findIndex(({ text }, index) => text === "by" && tokens[index - 1]?.text === "order");
-  if (by === -1 || modifiersOf(query, "ORDER").length === 0 || tokens[by + 1]?.text === "all") return undefined;
+  if (by === -1 || tokens[by + 1]?.text === "all") return undefined;
   const isEnd = (index: number): boolean =>
     /^(?:limit|offset|fetch)$/.test(tokens[index]?.text ?? "") && tokens[index - 1]?.text !== ".";
-  const end = tokens.find((_, index) => index > by && isEnd(index))?.start ?? sql.length;
-  const hasPositions = query["type"] === "SELECT_NODE" && orderBeforeSort(query, scope) === "inputs";
+  const end =
+    tokens.find((_, index) => index > by && isEnd(index))?.start ??
+    (query === root ? sql.length : (tokens.at(-1) as EngineToken).start);
+  // A subquery may read a query of `WITH`, whose order the scope lacks.
+  const isKnown = query === root || !all.some(({ text }) => text === "with");
+  const hasPositions = isKnown && query["type"] === "SELECT_NODE" && orderBeforeSort(query, scope) === "inputs";
   const isUnique = hasPositions && !/\bunnest\b/i.test(sql);
   const keys = [
     ...(hasPositions ? ["row_number() OVER ()"] : []),
-    ...(isUnique ? [] : schema.map((_, index) => index + 1)),
+    ...(isUnique ? [] : query === root ? schema.map((_, index) => index + 1) : columnKeys(query, scope)),
   ].join(", ");
+  if (keys === "") return undefined;
   const comma = tokens.findLast(({ start }) => start < end)?.text === "," ? "" : ",";
   return {
     parts: `${sql.slice(0, end)}\n${comma} ${keys} ${sql.slice(end)}`.split("\0"),

@@ -1,6 +1,9 @@
 import type { AnyFunction } from "@tutti/runtime";
 import type { Schema } from "../../plan/data-type.ts";
+import { findInPlan } from "../../plan/leaves.ts";
 import type { Attachment, PlanNode } from "../../plan/plan-node.ts";
+import { sortedAttachments } from "../../plan/plan-traits.ts";
+import { maySort } from "../../plan/text-facts.ts";
 import type { AsyncStep, BatchesStep } from "./map-async.ts";
 
 /**
@@ -37,8 +40,19 @@ const known = new WeakMap<Attachment, ComputedRows>();
 
 /** Notes how the rows of a plan are computed. Returns the plan. */
 export function computedPlan(plan: PlanNode, computed: ComputedRows): PlanNode {
-  if (plan.kind === "local") known.set(plan.attachment, computed);
+  if (plan.kind !== "local") return plan;
+  known.set(plan.attachment, computed);
+  // The input cannot be analyzed before its files are read. A sort whose order is lost later only costs time here.
+  if (computed.kind === "batches" && findInPlan(computed.input, isSort).length > 0)
+    sortedAttachments.add(plan.attachment);
   return plan;
+}
+
+function isSort(value: object): value is PlanNode {
+  const part = value as PlanNode;
+  if (part.kind === "local") return sortedAttachments.has(part.attachment);
+  if (part.kind === "sparkSql") return maySort({ parts: [part.sql] });
+  return part.kind === "sort" || (part.kind === "sql" && "parts" in value && maySort(part));
 }
 
 /** undefined: the rows are not computed by a function of the program. */

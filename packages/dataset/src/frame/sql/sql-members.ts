@@ -5,6 +5,7 @@ import { partsOfName } from "../../plan/parse/parse-name.ts";
 import type { PlanNode } from "../../plan/plan-node.ts";
 import { createColumn, isColumn, toExpression } from "../columns/column-handle.ts";
 import { createFrame } from "../data-frame-handle.ts";
+import { withFixedPivots } from "../groups/pivot-lists.ts";
 import type { FrameHost } from "../session/frame-host.ts";
 import type { FrameSession } from "../session/frame-session.ts";
 import type { FrameSource } from "../session/frame-source.ts";
@@ -109,7 +110,7 @@ function sqlNode(session: FrameSession, texts: unknown, given: readonly unknown[
     };
   });
   const text = parts.join(" ").toLowerCase();
-  return session.node({
+  const node = withFixedPivots({
     kind: "sql",
     parts,
     holes,
@@ -118,4 +119,5 @@ function sqlNode(session: FrameSession, texts: unknown, given: readonly unknown[
       .filter(({ name }) => text.includes(name.toLowerCase()))
       .map((view) => ({ name: view.name, plan: planOfView(session, view) })),
   });
+  return session.node(node);
 }

@@ -251,10 +251,15 @@ function sampleOf({ from, to, seed }: Extract<PlanNode, { kind: "sample" }>, inp
   return { kind: "sample", input, from, to, seed, schema: input.schema };
 }
 
-function fixedOf(input: ResolvedPlan, { attachment, by }: FixedInput, { contextOf }: PlanAnalysis): ResolvedPlan {
+function fixedOf(
+  input: ResolvedPlan,
+  { attachment, by, names = [] }: FixedInput,
+  { contextOf }: PlanAnalysis,
+): ResolvedPlan {
   if (!hasTrait(input, "draws")) return input;
-  const [column] = by === undefined ? [] : columnsIn([analyzeExpression(by, contextOf(input.schema))]);
-  return { ...narrowed(input, input.schema), fixes: { attachment, column } };
+  const named = input.schema.flatMap(({ name }, index) => (names.includes(name.toLowerCase()) ? [index] : []));
+  const columns = by === undefined ? [] : columnsIn([analyzeExpression(by, contextOf(input.schema))]);
+  return { ...narrowed(input, input.schema), fixes: { attachment, columns: [...columns, ...named] } };
 }
 
 function localOf({ attachment, schema }: Extract<PlanNode, { kind: "local" }>): ResolvedPlan {

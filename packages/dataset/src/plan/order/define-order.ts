@@ -1,14 +1,15 @@
 import { memoize } from "../../base/memoize.ts";
-import { resolveTerm } from "../analyze/resolve-call.ts";
+import { callWith, resolveTerm } from "../analyze/resolve-call.ts";
 import { call, when } from "../functions/term.ts";
 import { isEscaping } from "../physical/correlation.ts";
 import { hasTrait, isPicking, isPositional } from "../plan-traits.ts";
-import type { Resolved, ResolvedCall, ResolvedPlan } from "../resolved-plan.ts";
-import type { PlanOf } from "../rewrites/nodes.ts";
+import type { Resolved, ResolvedCall, ResolvedPlan, TextPlan } from "../resolved-plan.ts";
+import { filtered, narrowed, type PlanOf } from "../rewrites/nodes.ts";
 import { createGrouping } from "../sql/grouping.ts";
 import { aggregateLevelOf } from "../sql/resolved-expressions.ts";
+import { pickingCall } from "../text-facts.ts";
 import { childrenOf, mapChildren, mapExpression, someExpression } from "../walk-expression.ts";
-import { expressionsOf, foldPlan, withParts } from "../walk-plan.ts";
+import { expressionsOf, foldPlan, mapNode, withParts } from "../walk-plan.ts";
 import { mixesRows } from "./row-order.ts";
 import { ascending, lastColumnOf, RowOrderer, withColumn } from "./row-orderer.ts";
 
@@ -37,12 +38,23 @@ export function defineOrder(plan: ResolvedPlan, { isOrdered }: { readonly isOrde
 }
 
 function orderInput(node: ResolvedPlan, orderer: RowOrderer): ResolvedPlan {
+  if (node.kind === "sql" && pickingCall.test(node.parts.join(" "))) return orderText(node, orderer);
   if (!("input" in node)) return node;
   if (node.kind === "aggregate") return orderAggregate(node, orderer);
   if (node.kind === "project" && mixesRows(node)) return orderWindows(node, orderer);
   if (node.kind === "distinct")
     return node.on !== undefined && orderer.orderOf(node).isSorted ? orderer.ordered(node) : node;
   return node.kind === "sample" || holds(node, isPositional) ? { ...node, input: orderer.ordered(node.input) } : node;
+}
+
+/** The engine numbers rows on one thread, which then also aggregates them. The filter keeps it from dropping the numbers. */
+function orderText(text: TextPlan, orderer: RowOrderer): ResolvedPlan {
+  const onOneThread = (input: ResolvedPlan): ResolvedPlan => {
+    if (!orderer.orderOf(input).isSorted) return input;
+    const rows = orderer.numbered(input);
+    return narrowed(filtered(rows, [callWith("lt", [callWith("sin", [lastColumnOf(rows)]), 2])]), input.schema);
+  };
+  return mapNode(text, onOneThread, (expression) => expression);
 }
 
 function holds(node: ResolvedPlan, test: (one: Resolved) => boolean): boolean {

@@ -1,5 +1,5 @@
 import { isNumbered } from "../physical/other-rows.ts";
-import { partsWithCached } from "../plan-traits.ts";
+import { partsWithCached, sortedAttachments } from "../plan-traits.ts";
 import type { ResolvedPlan } from "../resolved-plan.ts";
 import { holdsSubquery } from "../rules/merge-projects.ts";
 import { holdsWindow } from "../sql/resolved-expressions.ts";
@@ -51,8 +51,9 @@ export function mixesRows(node: ResolvedPlan): boolean {
 function orderOfNode(node: ResolvedPlan, orderOf: (part: ResolvedPlan) => RowOrder): RowOrder {
   const mixed = (input: ResolvedPlan): RowOrder => ({ ...orderOf(input), isDefined: false });
   switch (node.kind) {
-    case "scan":
     case "local":
+      return { isDefined: true, isSorted: sortedAttachments.has(node.attachment) };
+    case "scan":
     case "range":
     case "input":
       return defined;

@@ -127,13 +127,18 @@ export class RowOrderer {
 /** Returns the input of a node in the order of its window over all rows, if it has one. The engine returns the rows in that order. */
 function inWindowOrder(plan: PlanOf<"filter" | "project">): ResolvedPlan {
   const { input } = plan;
+  const keys = windowOrderOf(plan);
+  return keys.length > 0 ? { kind: "sort", input, keys, schema: input.schema } : input;
+}
+
+/** Returns the keys by which a window over all rows orders the result of a node. Empty: there are none that a sort could take. */
+export function windowOrderOf(plan: ResolvedPlan): readonly ResolvedSortKey[] {
   let keys: readonly ResolvedSortKey[] = [];
   const look = (one: Resolved): void => {
     if (one.kind === "window" && one.partitionBy.length === 0 && one.orderBy.length > 0) keys = one.orderBy;
   };
   for (const expression of expressionsOf(plan)) walkExpression(expression, look);
-  const isUsable = keys.length > 0 && !keys.some((key) => someExpression(key.input, needsOtherRows));
-  return isUsable ? { kind: "sort", input, keys, schema: input.schema } : input;
+  return keys.some((key) => someExpression(key.input, needsOtherRows)) ? [] : keys;
 }
 
 export function ascending(input: Resolved): ResolvedSortKey {

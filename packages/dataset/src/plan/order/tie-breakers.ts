@@ -4,7 +4,7 @@ import { volatilityOf } from "../functions/registry.ts";
 import { columnsIn } from "../input-columns.ts";
 import { isDraw, isPicking, partsWithCached } from "../plan-traits.ts";
 import type { Resolved, ResolvedPlan } from "../resolved-plan.ts";
-import { drawnName, factsOfText, sourcesOfColumn } from "../text-facts.ts";
+import { drawnName, factsOfText, pickedName, sourcesOfColumn } from "../text-facts.ts";
 import { someExpression } from "../walk-expression.ts";
 import { expressionsOf, foldPlan, inputsOf } from "../walk-plan.ts";
 
@@ -64,7 +64,10 @@ function variationsOf(node: ResolvedPlan, madeOf: (part: ResolvedPlan) => readon
         if (sources.has(drawnName)) return variation.random;
         const isCopy = names.includes(name.toLowerCase()) && !facts.sources.has(name.toLowerCase());
         const own = isCopy || facts.order === "inputs" ? variation.none : ofAggregate(type);
-        return Math.max(own, ...given.filter((_, index) => sources.has(names[index] as string)));
+        const ofPicks = (facts.sources.get(name.toLowerCase()) ?? [...sources]).includes(pickedName)
+          ? variation.picked
+          : variation.none;
+        return Math.max(own, ofPicks, ...given.filter((_, index) => sources.has(names[index] as string)));
       });
     }
     default:

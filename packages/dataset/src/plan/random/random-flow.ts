@@ -1,4 +1,5 @@
 import { columnsIn } from "../input-columns.ts";
+import { windowOrderOf } from "../order/row-orderer.ts";
 import { hasTrait, isPicking, isPositional, partsWithCached } from "../plan-traits.ts";
 import type { FixedValues, Resolved, ResolvedPlan, TextPlan } from "../resolved-plan.ts";
 import { drawnName, factsOfText, sourcesOfColumn, withSources } from "../text-facts.ts";
@@ -88,13 +89,13 @@ export class RandomFlow {
     return { columns: own.columns.map(add), selecting: add(own.selecting), ordering: add(own.ordering) };
   }
 
-  #fix(node: ResolvedPlan, { attachment, column }: FixedValues, own: Influence): void {
+  #fix(node: ResolvedPlan, { attachment, columns }: FixedValues, own: Influence): void {
     // The splits of a split must agree with it.
     const earlier = new Map<Draw, string>();
     const collect = (below: ResolvedPlan): void =>
       this.fixed.get(below)?.forEach((name, draw) => earlier.set(draw, name));
     foldPlan(node, collect, partsWithCached);
-    const draws = this.#outermost(unite([own.selecting, own.ordering, own.columns[column ?? -1]]));
+    const draws = this.#outermost(unite([own.selecting, own.ordering, ...columns.map((index) => own.columns[index])]));
     this.fixed.set(node, new Map(draws.map((draw, index) => [draw, earlier.get(draw) ?? `${attachment.id}_${index}`])));
   }
 
@@ -138,8 +139,10 @@ function influenceOf(node: ResolvedPlan, flowOf: (part: ResolvedPlan) => Flow): 
     selecting: unite([given.selecting, ...by]),
   });
   switch (node.kind) {
-    case "project":
-      return { ...given, columns: values };
+    case "project": {
+      const ofWindow = columnsIn(windowOrderOf(node).map((key) => key.input)).map((at) => columns[at]);
+      return { ...given, columns: values, ordering: unite([ordering, ...ofWindow]) };
+    }
     case "aggregate":
       return { ...selectedBy(values.slice(0, node.keys.length)), columns: values, ordering: none };
     case "sort":

@@ -198,3 +198,39 @@ test("a forest scores about 0.5 on random labels after a grouping", async () => 
     expect.closeTo(0.5, 1),
   ]);
 });
+
+const visit = struct({ id: t.int, user: t.int });
+const visits = (): DataFrame => newestFirst().select("id", "user");
+
+test.each<[string, () => DataFrame]>([
+  ["mapBatches", () => visits().mapBatches((rows) => rows as never, visit)],
+  ["mapBatchesAsync", () => visits().mapBatchesAsync((rows) => Promise.resolve(rows as never), visit)],
+  [
+    "first in the engine's SQL",
+    () => tutti.sql`select "user", first(id) as id from ${visits()} group by 1 order by 2 desc`,
+  ],
+])("the newest row of each user survives %s", async (_, make) => {
+  const ids = await valuesOf(make().dropDuplicates("user").withColumn("key", position).orderBy("key"), "id");
+  expect(ids).toEqual(Array.from({ length: 5003 }, (_, index) => eventCount - 1 - index));
+});
+
+test.each<[string, () => DataFrame]>([
+  ["a sort in WITH", () => tutti.sql`with q as (select id, kind from ${events} group by all order by kind) from q`],
+  [
+    "a sort in a subquery",
+    () => tutti.sql`from (from ${events} join range(7) on kind = range order by kind) limit 9000`,
+  ],
+  ["USING SAMPLE", () => tutti.sql`from ${events.limit(2000)} using sample 1000`],
+  [
+    "a window in random order",
+    () => events.limit(2000).withColumn("r", rand()).withColumn("n", expr("row_number() over (order by r)")),
+  ],
+])("a disjoint split survives %s", async (_, make) => {
+  const count = await make().count();
+  expect(await countIds(make().randomSplit([1, 1, 1]))).toEqual([count, count]);
+});
+
+test("the keys of a grouping in the engine's SQL decide its ids before a value of any row", async () => {
+  const groups = tutti.sql`select first(id) as one, "user" as id from ${events} group by 2`;
+  expect(isAscending(await valuesOf(groups.withColumn("key", position).orderBy("key"), "id"))).toBe(true);
+});

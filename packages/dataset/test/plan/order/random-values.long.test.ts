@@ -191,3 +191,15 @@ test.each<readonly [string, number, (rows: DataFrame) => Promise<unknown>]>([
   const { warnings } = await collectWarnings(async () => [await action(rows), await action(rows), await action(rows)]);
   expect(warnings).toEqual(new Array(count).fill(expect.stringContaining("cache()")));
 });
+
+test("each row survives the engine's PIVOT on random values of a frame", async () => {
+  const rows = numbers().limit(20).select(expr("int(rand() * 1000)").as("bucket"));
+  const counts = await tutti.sql`pivot ${rows} on bucket using count(*)`.first();
+  expect(Object.values(counts ?? {}).reduce((sum: number, count) => sum + Number(count), 0)).toBe(20);
+});
+
+test("the engine's PIVOT warns of random values that its own text draws", async () => {
+  const rows = tutti.sql`pivot (select random() < 0.5 as side from range(9)) on side using count(*)`;
+  const { warnings } = await collectWarnings(() => rows.count());
+  expect(warnings).toContainEqual(expect.stringContaining("PIVOT without a list"));
+});
