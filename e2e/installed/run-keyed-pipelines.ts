@@ -43,7 +43,7 @@ for (let seed = 0; seed < pipelineCount; seed += 1) {
 }
 const compressionError = await tutti
   .range(8, { partitionCount: 8 })
-  .saveAsTextFile("compressed", { compression: "gzip" })
+  .saveAsTextFile(`${process.cwd()}/compressed`, { compression: "gzip" })
   .then(() => undefined, String);
 await tutti.close();
 console.log(JSON.stringify({ pipelines, compressionError } satisfies KeyedResults));

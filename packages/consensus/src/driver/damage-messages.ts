@@ -15,7 +15,7 @@ export function rejectLoneDamage(
   id: NodeId,
   listed: Members,
 ): void {
-  // Nobody sends a snapshot to an only member, so its log must reach each one.
+  // An only member receives no snapshots, so its log must reach each of its own.
   const damage = report.damage ?? (straySnapshot && `the log ends before ${straySnapshot}`);
   if (damage === undefined) return;
   const logged = [log.snapshot, ...entriesOf(log)].findLast(({ configuration }) => configuration)?.configuration;

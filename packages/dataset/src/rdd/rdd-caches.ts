@@ -42,8 +42,8 @@ export class RddCaches {
   }
 
   /**
-   * Returns the persisted RDDs that need jobs of their own before an action. Side effects and asynchronous functions can take any time, or
-   * wait for another action, so they must not run while others wait for a cache. A cache only in memory might be computed in vain.
+   * Returns the persisted RDDs that need jobs of their own before an action. Side effects and asynchronous functions can take any time,
+   * so they must not run while others wait for a cache. A cache only in memory might be computed in vain.
    */
   toFillFirst(lineage: Lineage, hasEffects: boolean): readonly Lineage[] {
     const nodes = nodesOf(lineage, () => true);
