@@ -138,8 +138,7 @@ for (const published of publishedPackages()) {
   for (const line of present.split("\n")) if (!wanted.has(line)) console.log(`- ${line}`);
   for (const line of report.split("\n")) if (!known.has(line)) console.log(`+ ${line}`);
 }
-if (changedCount > 0)
-  console.log("If the change is intended, run npm run generate, and describe it in a changeset.");
+if (changedCount > 0) console.log("If the change is intended, run npm run generate, and describe it in a changeset.");
 else console.log("each package offers what is written in api/");
 for (const fault of undocumented) console.log(fault);
 process.exitCode = changedCount + undocumented.size === 0 ? 0 : 1;

@@ -1,4 +1,5 @@
 import type { JobResult, RunOptions } from "@tutti/runtime";
+import { isRuntimeError } from "../base/dataset-error.ts";
 import { raiseWarningNotes } from "../base/task-warnings.ts";
 import { addNotes } from "./accumulator.ts";
 import { explainFailure } from "./explain-failure.ts";
@@ -12,6 +13,10 @@ export type FinalJob = Pick<PlannedJob, "graph" | "keeps">;
 export async function submitJob(host: RddHost, { graph, keeps }: FinalJob, options: RunOptions): Promise<JobResult> {
   const executor = host.executor();
   const result = await executor.run(graph, options).catch((thrown: unknown) => {
+    // A task can miss kept outputs before the executor reports their loss. The next attempt must not read them again.
+    const isLost = isRuntimeError(thrown) && thrown.code === "kept-lost";
+    const lostKey = isLost ? /persisted as (\S+)/.exec(thrown.message)?.[1] : undefined;
+    if (lostKey !== undefined && host.kept.delete(lostKey)) executor.release(lostKey);
     throw explainFailure(thrown, graph);
   });
   try {

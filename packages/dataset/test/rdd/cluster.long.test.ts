@@ -1,3 +1,4 @@
+import { globSync, rmSync } from "node:fs";
 import { readdir, readFile } from "node:fs/promises";
 import path from "node:path";
 import { afterEach, expect, test } from "vitest";
@@ -123,4 +124,17 @@ test("persisted partitions of a killed worker are computed again", async () => {
   await gone;
   expect(await squares.reduce((a, b) => a + b)).toBe(sum);
   expect(lost).toHaveLength(1);
+});
+
+test("an iterator continues if its cache is lost before the master misses a worker", async () => {
+  cluster = await startTestCluster({ workerCount: 1 });
+  const tutti = createContext({ executor: cluster.executor, ownsExecutor: false });
+  const rows: number[] = [];
+  for await (const row of tutti.range(4, { partitionCount: 2 }).cache().toLocalIterator()) {
+    if (rows.push(row) > 1) continue;
+    const files = globSync(`${cluster.directory}/**/task-*`);
+    expect(files).not.toEqual([]);
+    for (const file of files) rmSync(file, { force: true });
+  }
+  expect(rows).toEqual([0, 1, 2, 3]);
 });
