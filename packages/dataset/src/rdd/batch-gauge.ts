@@ -1,4 +1,4 @@
-import { rowBytes } from "./row-bytes.ts";
+import { rowBytes, type RowPart } from "./row-bytes.ts";
 
 /** Batches of ordinary rows stay below this size, so they pass through a stage as they come. */
 const batchBytesMax = 512 * 1024;
@@ -15,7 +15,7 @@ export class BatchGauge {
   #stride: number = 1;
   #bytes: number = 0;
   /** A large object that many rows share must not end a batch at each of them. */
-  readonly #counted: WeakSet<object> = new WeakSet();
+  readonly #counted: WeakSet<RowPart> = new WeakSet();
 
   /** Counts a row. True if it ends a batch. */
   isFullWith(row: unknown): boolean {

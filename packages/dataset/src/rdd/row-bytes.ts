@@ -1,5 +1,8 @@
 import { types } from "node:util";
 
+/** A row, or an object within one. */
+export type RowPart = object;
+
 /** The sample must be large enough to include some long rows among many short ones. */
 export const sampledRows = 64;
 /** Number of items that stand for a longer collection within a row. */
@@ -19,7 +22,7 @@ const objectBytes = 8;
  * small objects that the heap would fill first. It accepts rows that cannot be encoded, and calls no getters. `counted` has the shared
  * objects of earlier estimates, and gets the new ones.
  */
-export function rowBytes(rows: readonly unknown[], counted: WeakSet<object> = new WeakSet()): number {
+export function rowBytes(rows: readonly unknown[], counted: WeakSet<RowPart> = new WeakSet()): number {
   const count = Math.min(rows.length, sampledRows);
   const step = rows.length / count;
   const sizes = new RowSizes(counted);
@@ -31,11 +34,11 @@ export function rowBytes(rows: readonly unknown[], counted: WeakSet<object> = ne
 class RowSizes {
   dataBytes: number = 0;
   objectCount: number = 0;
-  readonly #counted: WeakSet<object>;
+  readonly #counted: WeakSet<RowPart>;
   #depth: number = 0;
   #visitsLeft: number = 0;
 
-  constructor(counted: WeakSet<object>) {
+  constructor(counted: WeakSet<RowPart>) {
     this.#counted = counted;
   }
 
