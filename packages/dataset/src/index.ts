@@ -18,15 +18,7 @@ export type { Logger } from "./base/logger.ts";
 export type { WarningCode } from "./base/warning-code.ts";
 export type { Accumulator } from "./rdd/accumulator.ts";
 export type { Rdd } from "./rdd/rdd.ts";
-export type {
-  ActionOptions,
-  Actions,
-  Aggregator,
-  Histogram,
-  RddCollectOptions,
-  RddSaveOptions,
-  SavedFiles,
-} from "./rdd/actions.ts";
+export type { ActionOptions, Actions, Aggregator, Histogram, RddCollectOptions, SavedFiles } from "./rdd/actions.ts";
 export type { PairTransformations, PartitionerOptions } from "./rdd/pair-transformations.ts";
 export type { PartitionOptions, SampleOptions, SortOptions, Transformations } from "./rdd/transformations.ts";
 export type { Statistics } from "./rdd/statistics.ts";

@@ -18,12 +18,6 @@ export interface RddCollectOptions extends ActionOptions {
   readonly rowsMax?: number;
 }
 
-/** Options of `saveAsTextFile` and `saveAsJson`. */
-export interface RddSaveOptions extends ActionOptions {
-  /** Compresses each part file, and adds `.gz` or `.zst` to its name. `textFile` reads both. Default: `none`. */
-  readonly compression?: "none" | "gzip" | "zstd";
-}
-
 /** Result of a `save…` action. */
 export interface SavedFiles {
   /** The written directory. */
@@ -342,7 +336,17 @@ export interface Actions<T> {
    * await numbers.saveAsTextFile("lines");
    * await tutti.textFile("lines").collect(); // => ["1", "2", "3", "4"]
    */
-  saveAsTextFile(directory: string, options?: RddSaveOptions): Promise<SavedFiles>;
+  saveAsTextFile(
+    directory: string,
+    options?: {
+      /** Compresses each part file, and adds `.gz` or `.zst` to its name. Default: `none`. */
+      readonly compression?: "none" | "gzip" | "zstd";
+      /** Cancels the job. */
+      readonly signal?: AbortSignal | undefined;
+      /** Time limit of the job. */
+      readonly timeoutMs?: number | undefined;
+    },
+  ): Promise<SavedFiles>;
   /**
    * Like `saveAsTextFile`, but writes all elements as JSON, strings too. bigints keep all digits.
    * @param directory The directory to create.
@@ -351,7 +355,17 @@ export interface Actions<T> {
    * @example
    * (await pairs.saveAsJson("pairs")).rowCount; // => 3
    */
-  saveAsJson(directory: string, options?: RddSaveOptions): Promise<SavedFiles>;
+  saveAsJson(
+    directory: string,
+    options?: {
+      /** Compresses each part file, and adds `.gz` or `.zst` to its name. Default: `none`. */
+      readonly compression?: "none" | "gzip" | "zstd";
+      /** Cancels the job. */
+      readonly signal?: AbortSignal | undefined;
+      /** Time limit of the job. */
+      readonly timeoutMs?: number | undefined;
+    },
+  ): Promise<SavedFiles>;
   /**
    * Like `saveAsTextFile`, but writes a binary format for `objectFile`. It keeps every value that can be sent to a
    * thread, and detects damage when it is read.

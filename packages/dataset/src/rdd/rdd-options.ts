@@ -3,7 +3,7 @@ import { checkPartitionCount } from "../base/check-argument.ts";
 import { invalidArgument } from "../base/dataset-error.ts";
 import { shorten } from "../base/shorten.ts";
 import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
-import type { ActionOptions, RddCollectOptions, RddSaveOptions } from "./actions.ts";
+import type { ActionOptions, Actions, RddCollectOptions } from "./actions.ts";
 import type { PartitionerOptions } from "./pair-transformations.ts";
 import type { PartitionOptions, SampleOptions, SortOptions } from "./transformations.ts";
 
@@ -23,6 +23,8 @@ export const checkCollectOptions: OptionChecker<RddCollectOptions> = optionCheck
   { rowsMax: true, signal: true, timeoutMs: kinds.lenient(kinds.duration) },
   { bare: "rowsMax" },
 );
+
+export type RddSaveOptions = NonNullable<Parameters<Actions<unknown>["saveAsTextFile"]>[1]>;
 
 const checkSaveNames: OptionChecker<RddSaveOptions> = optionChecker<RddSaveOptions>(
   { compression: true, signal: true, timeoutMs: kinds.lenient(kinds.duration) },
