@@ -30,7 +30,8 @@ test("a survivor whose log has lost its end keeps the records of its partitions,
       found.push((await readAll(topic)).map((record) => record.value));
     }
     await expect.poll(() => run("status")).toBe(true);
-    expect(await run("compare")).toBe(true);
+    // A server that is just getting its vote cannot be compared.
+    await expect.poll(() => run("compare")).toBe(true);
     return found;
   };
   await sendTo(["orders"], "a");
