@@ -40,6 +40,9 @@ export function createLoop(parts: LoopParts): Loop {
   return generateLoop(parts) ?? chainLoop(parts);
 }
 
+/** A loop also pauses after this many rows of `flatMap`, so that its job can end even if later steps drop them all. */
+const turnsMax = 256 * 1024;
+
 /** A generated loop that gets its sink with each call. `gauge` measures the rows for the sink, and `ahead` those of iterators. */
 type SharedLoop = (batch: readonly unknown[], sink: LoopSink, gauge: BatchGauge, ahead: BatchGauge) => Generator<void>;
 
@@ -96,6 +99,7 @@ function codeOf(steps: readonly ElementStep[], sinkKind: LoopSink["kind"]): stri
         break;
       case "flatMap":
         body += `for (const ${next} of readAhead(checkIterable(f${index}(${value})), ahead)) {\n`;
+        body += `if (++turns === ${turnsMax}) { turns = 0; yield; ${sinkCode(sinkKind, next).resume ?? ""} }\n`;
         close += "}";
         break;
       default:
@@ -111,7 +115,7 @@ ${steps.map((_, index) => `const f${index} = fns[${index}];`).join("\n")}
 return function* (batch, sink, gauge, ahead) {
 gauge.reset();
 ${before}
-let index = 0;
+let index = 0, turns = 0;
 try {
 for (; index < batch.length; index += 1) {
 const x = batch[index];
@@ -182,6 +186,7 @@ export function chainLoop({ steps, closures, sink }: LoopParts): Loop {
   const gauge = mayGrow(steps, sink.kind) ? new BatchGauge() : undefined;
   const ahead = new BatchGauge();
   const take = sinkCall(sink);
+  let turns = 0;
   function* run(row: unknown, firstStep: number): Generator<void> {
     let value = row;
     for (let index = firstStep; index < steps.length; index += 1) {
@@ -189,7 +194,11 @@ export function chainLoop({ steps, closures, sink }: LoopParts): Loop {
       const call = closures[fn] as Call;
       const made = call(value);
       if (kind === "flatMap") {
-        for (const one of readAhead(checkIterable(made), ahead)) yield* run(one, index + 1);
+        for (const one of readAhead(checkIterable(made), ahead)) {
+          turns += 1;
+          if (turns % turnsMax === 0) yield;
+          yield* run(one, index + 1);
+        }
         return;
       }
       if (kind === "map") value = made;

@@ -132,3 +132,13 @@ test.each([3, 200_000])("a generator of %i objects can complete each after it ha
   for (const sink of runBoth(parts, [[0]], () => ({ kind: "count", rowCount: 0 })))
     expect(sink).toMatchObject({ rowCount: count });
 });
+
+test("a loop pauses within a long result of flatMap, even if no row reaches its sink", () => {
+  const steps: ElementStep[] = [
+    { kind: "flatMap", fn: 0 },
+    { kind: "filter", fn: 1 },
+  ];
+  const dropping = [() => new Array<number>(300_000).fill(0), () => false];
+  for (const make of [generateLoop, chainLoop])
+    expect(make({ steps, closures: dropping, sink: { kind: "count", rowCount: 0 } })!([0]).next().done).toBe(false);
+});
