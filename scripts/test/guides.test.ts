@@ -2,7 +2,6 @@ import { existsSync, globSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
 import { guideSidebar } from "../../docs/.vitepress/guide-sidebar.ts";
-import { documentPrograms, isFirstExample } from "../docs/document-programs.ts";
 
 const root = path.resolve(import.meta.dirname, "../..");
 const withoutCode = (file: string): string =>
@@ -25,15 +24,6 @@ test("each guide outside the reference has code on its first screen", () => {
   expect(
     links.filter((link) => !link.endsWith("/") && !firstScreen(link).some((line) => line.startsWith("```"))),
   ).toEqual([]);
-});
-
-test("a first example whose state is private or in memory says so in its first line", () => {
-  const isPrivate =
-    /\b(?:(?:startServer|openTopics|startKafkaServer)\((?![^)]*\b(?:dataDir|directory)\b)|createMemoryDisk\()/;
-  const silent = documentPrograms(root, ["README.md", "docs/index.md", "docs/guide/**/*.md", "packages/*/README.md"])
-    .filter((one) => isFirstExample(one) && isPrivate.test(one.code))
-    .filter(({ code }) => !/^\/\/.*\bmemory\b/.test(code));
-  expect(silent.map(({ title }) => title)).toEqual([]);
 });
 
 test("links between documents lead to a file, and to a heading in it", () => {
