@@ -36,6 +36,7 @@ export const warningCodes = [
   "TUTTI_STATE_VIEW",
   "TUTTI_DAMAGED_FILE",
   "TUTTI_CLOCK_AHEAD",
+  "TUTTI_DIFFERENT_VERSION",
 ] as const;
 
 export type WarningCode = (typeof warningCodes)[number];
