@@ -328,6 +328,12 @@ importers:
         specifier: workspace:*
         version: link:../../packages/dataset
 
+  examples/paxos-and-zab:
+    dependencies:
+      '@tutti/consensus':
+        specifier: workspace:*
+        version: link:../../packages/consensus
+
   examples/paxos-steps:
     dependencies:
       '@tutti/consensus':

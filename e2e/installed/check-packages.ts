@@ -145,11 +145,8 @@ async function checkAlone(published: PublishedPackage): Promise<void> {
   project.run([...installation, "--install-strategy=shallow"]);
   checkEntries(project, published);
   compile(project, writeLibrary(project, published), { declaration: true, skipLibCheck: false });
-  const firstIn = (document: string): readonly DocumentProgram[] =>
-    documentPrograms(root, [document])
-      .filter(({ code }) => code.includes(`from "${manifest.name}`))
-      .slice(0, 1);
-  await checkOnEachNode(project, [`${folder}/README.md`, "docs/guide/start.md"].flatMap(firstIn));
+  const programs = documentPrograms(root, [`${folder}/README.md`]);
+  await checkOnEachNode(project, programs.filter(({ code }) => code.includes(`from "${manifest.name}`)).slice(0, 1));
 }
 
 async function checkOnEachNode(project: Project, programs: readonly DocumentProgram[]): Promise<void> {

@@ -54,7 +54,7 @@ const coordValue = coord("options", "an invalid value is rejected at the call");
 const evidence: Readonly<Record<string, readonly [Evidence, ...Evidence[]]>> = {
   // Consensus
   "All replicas apply the same transactions": [conformance("all replicas apply it in the same order"), simulation],
-  "With `zab()` and `paxos()`, those of one leader have no gaps": [simulation],
+  "With `zab()` and `paxos()`, the transactions of one leader have no gaps": [simulation],
   "An acknowledged proposal is synced": [
     consensus("core/scenarios", "a proposal is acknowledged only when it is durable"),
     consensus("core/scenarios", "counts itself only when its own disk holds"),
@@ -65,7 +65,7 @@ const evidence: Readonly<Record<string, readonly [Evidence, ...Evidence[]]>> = {
   ],
   "A proposal is applied, or ends with `proposal-lost`": [cutOffLeader],
   "If the caller stopped waiting": [noQuorum],
-  "A retry with the same `request` name": [
+  "A retry with the same `request` id": [
     conformance("a repeated request gets the same answer and is applied once"),
     resultWindow,
   ],
@@ -89,7 +89,7 @@ const evidence: Readonly<Record<string, readonly [Evidence, ...Evidence[]]>> = {
   "A start then deletes no segment": [
     consensus("driver/damage-sweep.long", "keeps its files and has no vote until it has caught up"),
   ],
-  "A corrupt one that is not needed": [
+  "A corrupt file that is not needed": [
     consensus("driver/damage-sweep.long", "a damaged only member has its whole state"),
   ],
   "Members compare their history ids": [foreignHistory],
@@ -117,7 +117,7 @@ const evidence: Readonly<Record<string, readonly [Evidence, ...Evidence[]]>> = {
     consensus("driver/operations", "a leader with a stalled disk"),
     consensus("driver/histories", "a leader with a stuck machine"),
   ],
-  "A replica whose call has": [
+  "A replica warns or stops if": [
     consensus("typed/differences", "notice a difference in the last calls before a pause"),
     consensus("typed/differences", "warns of a call that was acknowledged right before a kill"),
   ],
@@ -153,11 +153,11 @@ const evidence: Readonly<Record<string, readonly [Evidence, ...Evidence[]]>> = {
     coord("core/client/connection-life", "of a directory never gives up by time"),
     coord("directory/processes.long", "a worker thread that ends counts as a process that ends"),
   ],
-  "So a lock never has two holders": [
+  "So a lock has one holder at a time": [
     coord("directory/processes.long", "a paused holder keeps its lock through changes of the host"),
     ["coord/test/directory/judge-journal.ts", "no two processes hold the lock", "directory"],
   ],
-  "A change of the host takes no lock": [coord("directory/shared-directory", "each write in flight is applied once")],
+  "When another process becomes the host": [coord("directory/shared-directory", "each write in flight is applied once")],
   "An acknowledged change of a persistent node": [
     coord("directory/directory-log", "a power cut loses no persistent node"),
   ],
@@ -169,7 +169,7 @@ const evidence: Readonly<Record<string, readonly [Evidence, ...Evidence[]]>> = {
     coord("directory/other-programs.long", "a newcomer waits until the function under a"),
     coord("directory/other-programs.long", "a newcomer waits for a stopped holder until it is killed"),
   ],
-  "A newcomer is rejected if": [
+  "A new process is rejected if": [
     coord("directory/shared-directory", "a member may live on another machine"),
     coord("directory/processes.long", "another user is rejected"),
   ],
