@@ -3,7 +3,8 @@ import { defineConfig } from "vitepress";
 import llmstxt from "vitepress-plugin-llms";
 import { repositoryUrl } from "../../scripts/release/stage-package.mjs";
 import { apiSidebars } from "./api-sidebar.ts";
-import { comingFrom, guideSidebar, packageGuides } from "./guide-sidebar.ts";
+import { guideGroups, guideParts, guideSidebars } from "./guide-sidebar.ts";
+import { writeRedirects } from "./redirects.ts";
 
 /** undefined: a checkout without a remote does not know the address of the repository, so pages have no links to it. */
 const repository = repositoryUrl();
@@ -19,9 +20,12 @@ const base = process.env["SITE_BASE"] ?? "/";
 export default defineConfig({
   base,
   title: "Tutti",
-  description: "Locks, SQL over files, parallel jobs, topics and streams inside a Node.js process",
+  description: "Znodes and watches, Paxos and ZAB, and RDDs and DataFrames for Node.js",
   head: [["link", { rel: "icon", type: "image/svg+xml", href: `${base}favicon.svg` }]],
   srcExclude: ["**/node_modules/**"],
+  // Otherwise every page contains all sidebars.
+  metaChunk: true,
+  buildEnd: ({ outDir }) => writeRedirects(outDir, base),
   markdown: {
     config(markdown) {
       // Links work in the repository, where they lead to the README of an example or to a documented declaration. The site has pages for
@@ -37,7 +41,7 @@ export default defineConfig({
     },
   },
   vite: {
-    plugins: [llmstxt({ ignoreFiles: ["api/**", "design/**", "contributing/**"] })],
+    plugins: [llmstxt({ ignoreFiles: ["api/**", "design/**", "contributing/**"], sidebar: guideGroups })],
   },
   themeConfig: {
     logo: "/favicon.svg",
@@ -46,25 +50,31 @@ export default defineConfig({
       options: {
         miniSearch: {
           searchOptions: {
-            // A word of a guide is also in many pages of the API.
-            boostDocument: (page: string) =>
-              page.includes("/api/") ? 0.05 : /\/(design|contributing)\//.test(page) ? 0.1 : 1,
+            // VitePress sends this function to the browser as text, so it cannot use other variables.
+            boostDocument: (page: string, term: string, section?: Record<string, unknown>) => {
+              const title = String(section?.["title"]);
+              if (page.includes("/api/")) {
+                // A word of a guide is also in many pages of the API, so only names and error codes count fully there.
+                const isName = title.toLowerCase() === term && /^[a-z]+[A-Z]|^[A-Z][a-z]+[A-Z]/.test(title);
+                const isCode = page.includes("/api/errors") && title.includes("-") && title.split("-").includes(term);
+                return isName ? 2 : isCode ? 0.6 : 0.05;
+              }
+              if (/\/(design|contributing)\/|\/(measured|earlier-releases)\./.test(page)) return 0.1;
+              // The sections of an example that are named like files have its source.
+              return page.includes("/examples/") && /\.\w+$/.test(title) ? 0.1 : 1;
+            },
           },
         },
       },
     },
     outline: [2, 3],
     nav: [
-      { text: "Guide", link: "/guide/start" },
+      { text: "Tutorial", link: "/guide/start" },
       {
-        text: "Packages",
-        items: packageGuides.map(({ text, items }) => ({ text, link: items[0]?.link ?? "/guide/" })),
+        text: "Guides",
+        items: [...guideParts.map(({ text, link }) => ({ text, link })), { text: "All guides", link: "/guide/" }],
       },
       { text: "Examples", link: "/examples/" },
-      {
-        text: "Coming from",
-        items: comingFrom,
-      },
       { text: "API", link: "/api/" },
       {
         text: version,
@@ -80,6 +90,6 @@ export default defineConfig({
           socialLinks: [{ icon: "git", link: repository, ariaLabel: "Repository" }],
           editLink: { pattern: `${repository}/edit/main/docs/:path`, text: "Edit this page" },
         }),
-    sidebar: { "/guide/": guideSidebar, "/examples/": guideSidebar, "/contributing/": guideSidebar, ...apiSidebars },
+    sidebar: { ...guideSidebars, ...apiSidebars },
   },
 });

@@ -104,9 +104,15 @@ function topicText({ topic, packageName, exports }: TopicPage, linkOf: LinkOf): 
   return pageText([
     `# ${topic.title} {#top}`,
     `Import from \`${specifier}\`.${isSimplified ? " `…` in a signature is [a computed type](../index.md#signatures)." : ""}`,
+    ...(topic.calls === undefined ? [] : [callsText(topic.calls)]),
     ...(topic.files === undefined ? [] : [functionNote, functionTable(exports, linkOf)]),
     withErrorLinks(sections.join("\n\n"), packageName),
   ]);
+}
+
+function callsText(calls: readonly string[]): string {
+  const links = calls.map((call) => `[\`session.${call}\`](./session.md#Session-${call})`);
+  return `This page has the types of ${links.join(", ")}.`;
 }
 
 function firstSentence(declaration: DeclarationReflection, linkOf: LinkOf): string {

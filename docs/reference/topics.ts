@@ -12,6 +12,8 @@ export interface Topic {
   readonly names?: RegExp;
   /** Accepts the column functions of these files. */
   readonly files?: readonly string[];
+  /** The methods of `Session` that a page of types belongs to. The page begins with links to them. */
+  readonly calls?: readonly string[];
 }
 
 /** Pages under one heading of the sidebar. */
@@ -29,10 +31,19 @@ export interface PackageTopics {
   readonly groups: readonly TopicGroup[];
 }
 
-type Row = readonly [title: string, page: string, names?: RegExp];
+type Row = readonly [title: string, page: string, names?: RegExp | undefined, calls?: readonly string[]];
 
 function group(title: string, entry: string, ...rows: readonly Row[]): TopicGroup {
-  return { title, topics: rows.map(([text, page, names]) => ({ title: text, page, entry, ...(names && { names }) })) };
+  return {
+    title,
+    topics: rows.map(([text, page, names, calls]) => ({
+      title: text,
+      page,
+      entry,
+      ...(names && { names }),
+      ...(calls && { calls }),
+    })),
+  };
 }
 
 /** Returns a group in which each page is a whole entry point with the same name. */
@@ -46,9 +57,9 @@ const coord: readonly TopicGroup[] = [
     "",
     ["Connect", "connect", /^(connect|ConnectOptions|SharedDirectory|ClientTls|Logger|ByteChannel\w*|Dialable)$/],
     ["Session", "session", /^Session(Events|State)?$/],
-    ["Read and write nodes", "nodes"],
-    ["Watch for changes", "watches", /Watch/],
-    ["Transactions", "transactions", /^Transaction/],
+    ["Read and write nodes", "nodes", undefined, ["create", "get", "getAs", "set", "delete", "exists", "children"]],
+    ["Watch for changes", "watches", /Watch/, ["watch", "get", "exists", "children", "unwatch"]],
+    ["Transactions", "transactions", /^Transaction/, ["transaction"]],
     ["Handle errors", "errors", /Error|AnswerCode/],
   ),
   group(
@@ -209,7 +220,7 @@ export const packageTopics: readonly PackageTopics[] = [
   {
     name: "coord",
     summary: "Locks, elections and ZooKeeper's nodes, sessions and watches.",
-    guide: "client",
+    guide: "znodes",
     groups: coord,
   },
   {
@@ -229,7 +240,7 @@ export const packageTopics: readonly PackageTopics[] = [
   {
     name: "consensus",
     summary: "Replicated state machines with ZAB or Paxos, and their simulator.",
-    guide: "replication",
+    guide: "paxos-and-zab",
     groups: consensus,
   },
 ];

@@ -1,4 +1,4 @@
-// Opens the built site in Chromium, as on a desktop and on a phone, and checks its search and that no page is too wide:
+// Opens the built site in Chromium, as on a desktop and on a phone, and checks its search, its redirects and that no page is too wide:
 // `npm run test:stress -- site [guide/rdd.html] [--pictures FOLDER]`. Without names it opens all pages.
 // `--pictures` stores pictures of the named pages in both themes, of a section if the name has an anchor.
 import { existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -7,6 +7,7 @@ import type { AddressInfo } from "node:net";
 import path from "node:path";
 import { parseArgs } from "node:util";
 import { createTally, openBrowser, type BrowserPage, type Tally } from "@tutti/testkit";
+import { movedGuides } from "../../docs/.vitepress/redirects.ts";
 
 const site = path.resolve(import.meta.dirname, "../../docs/.vitepress/dist");
 /** The path for which the site was built. Nothing is served outside it. */
@@ -15,17 +16,36 @@ const sizes = [
   { width: 1280, height: 900 },
   { width: 390, height: 844 },
 ];
-/** Words that people search for, and the guide for each. */
+/** Words that people search for, and the page that answers each. An anchor asks for that section. */
 const searches = {
-  pivot: "pivot",
-  UDF: "udf",
-  "JSON HTTP": "in-a-server",
-  chart: "charts",
-  cron: "recipes/schedule",
-  "dead letter": "retries",
-  kubernetes: "deploy",
-  znode: "znodes",
-  BullMQ: "comparison",
+  pivot: "guide/pivot",
+  UDF: "guide/udf",
+  "JSON HTTP": "guide/in-a-server",
+  chart: "guide/charts",
+  cron: "guide/recipes/schedule",
+  "dead letter": "guide/retries",
+  kubernetes: "guide/deploy",
+  znode: "guide/znodes",
+  BullMQ: "guide/comparison",
+  "distributed lock": "guide/recipes/lock",
+  "leader election": "guide/recipes/election",
+  "start a zookeeper server": "guide/ensemble",
+  zab: "guide/paxos-and-zab",
+  paxos: "guide/paxos-and-zab",
+  raft: "guide/paxos-and-zab",
+  "cache rdd": "guide/rdd-stages",
+  socket: "guide/sockets",
+  "word count": "examples/word-count",
+  createContext: "api/dataset/context#createContext",
+  createExecutor: "api/runtime/create#createExecutor",
+  createLock: "api/coord/locks#createLock",
+  startServer: "api/coord/server#startServer",
+  openTypedReplica: "api/consensus/typed#openTypedReplica",
+  openTopics: "api/topics/open#openTopics",
+  deltaTable: "api/connectors/delta#deltaTable",
+  "session-expired": "api/errors#coord-session-expired",
+  "connection-lost": "api/errors",
+  "cannot-travel": "api/errors",
 };
 const types: Readonly<Record<string, string>> = {
   ".html": "text/html",
@@ -57,6 +77,7 @@ try {
   if (values.pictures === undefined) {
     const tally = createTally();
     await checkSearch(browser, tally);
+    await checkRedirects(browser, tally);
     await checkWidths(browser, tally);
     process.exitCode = tally.finish();
   } else await takePictures(browser, values.pictures);
@@ -79,22 +100,43 @@ async function checkSearch(page: BrowserPage, tally: Tally): Promise<void> {
   await page.until(
     `document.querySelector("#localsearch-input") !== null || (document.querySelector(".DocSearch-Button").click(), false)`,
   );
-  for (const [words, guide] of Object.entries(searches)) {
-    await tally.check(`a search for "${words}" has guide/${guide} among its first three results`, async () => {
-      await page.evaluate(`(() => {
-        const input = document.querySelector("#localsearch-input");
-        input.value = ${JSON.stringify(words)};
-        input.dispatchEvent(new Event("input"));
-      })()`);
-      await page.until(
-        `[...document.querySelectorAll("a.result")].slice(0, 3).some((one) => one.pathname === "${base}guide/${guide}.html")`,
+  const type = (words: string): Promise<void> =>
+    page.evaluate(`(() => {
+      const input = document.querySelector("#localsearch-input");
+      input.value = ${JSON.stringify(words)};
+      input.dispatchEvent(new Event("input"));
+    })()`);
+  for (const [words, answer] of Object.entries(searches)) {
+    await tally.check(`a search for "${words}" has ${answer} among its first three results`, async () => {
+      // The results of the search before must not count.
+      await type("");
+      await page.until(`document.querySelector("a.result") === null`);
+      await type(words);
+      await page.until(`document.querySelector("a.result") !== null`);
+      const first = await page.evaluate<string[]>(
+        `[...document.querySelectorAll("a.result")].slice(0, 3).map((one) => one.pathname + one.hash)`,
       );
+      const found = first.map((address) => address.slice(base.length).replace(".html", ""));
+      if (!found.some((one) => one === answer || one.startsWith(`${answer}#`)))
+        throw new Error(`got ${found.join(", ")}`);
+    });
+  }
+}
+
+async function checkRedirects(page: BrowserPage, tally: Tally): Promise<void> {
+  for (const [from, to] of Object.entries(movedGuides)) {
+    await tally.check(`the old address of ${from} leads to ${to}`, async () => {
+      const addressOf = (file: string): string => new URL(file.replace(".md", ".html"), `${origin}${base}guide/`).href;
+      await page.open(addressOf(from));
+      await page.until(`location.href === "${addressOf(to)}"`);
     });
   }
 }
 
 async function checkWidths(page: BrowserPage, tally: Tally): Promise<void> {
-  const checked = positionals.length > 0 ? positionals : globSync("**/*.html", { cwd: site }).toSorted();
+  const redirects = Object.keys(movedGuides).map((file) => `guide/${file.replace(".md", ".html")}`);
+  const checked =
+    positionals.length > 0 ? positionals : globSync("**/*.html", { cwd: site, exclude: redirects }).toSorted();
   for (const size of sizes) {
     await page.look({ theme: "light", ...size });
     for (const file of checked) {

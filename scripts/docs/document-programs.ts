@@ -14,7 +14,13 @@ export interface DocumentProgram {
   readonly expected: readonly { readonly source: string; readonly printed: string }[];
 }
 
-const allDocuments = ["*.md", "packages/*/README.md", "docs/**/*.md", "examples/*/README.md", "packages/*/src/**/*.ts"];
+const allDocuments = [
+  "*.md",
+  "packages/*/README.md",
+  "docs/{*,{guide,contributing,design}/**/*}.md",
+  "examples/*/README.md",
+  "packages/*/src/**/*.ts",
+];
 
 /**
  * Returns the programs in the documents of a tree. Examples of one line become one program, and so do those of the members of an

@@ -1,15 +1,12 @@
-// Makes a page for each example of the repository: its README, its programs and what it prints. And a page that lists them.
-import { existsSync, globSync, readFileSync } from "node:fs";
+// Writes a page to docs/examples for each example of the repository, with its README, its programs and what it prints, and a page that
+// lists them. They must be files, because the search does not index the dynamic routes of VitePress.
+import { existsSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 
 const folder: string = path.resolve(import.meta.dirname, "../../examples");
+const pages: string = path.resolve(import.meta.dirname, "../examples");
 
-interface ExamplePage {
-  readonly params: { readonly example: string };
-  readonly content: string;
-}
-
-function pageOf(example: string): ExamplePage {
+function pageOf(example: string): string {
   const directory = path.join(folder, example);
   const readme = readFileSync(path.join(directory, "README.md"), "utf8");
   const parts = [onSite(readme)];
@@ -24,7 +21,7 @@ function pageOf(example: string): ExamplePage {
     const language = file.endsWith(".yaml") ? "yaml" : file === "Dockerfile" ? "dockerfile" : "ini";
     parts.push(`## ${file}\n\n${fenced(language, readFileSync(path.join(directory, file), "utf8"))}`);
   }
-  return { params: { example }, content: parts.join("\n") };
+  return parts.join("\n");
 }
 
 function mainFirst(left: string, right: string): number {
@@ -44,13 +41,15 @@ function onSite(markdown: string): string {
     .replaceAll(/\]\((?:src\/)?([\w-]+)\.(ts|sql|txt)\)/g, "](#$1-$2)");
 }
 
-export default {
-  watch: ["../../examples/*/README.md", "../../examples/*/src/*.ts"],
-  paths(): readonly ExamplePage[] {
-    const names = globSync("*/README.md", { cwd: folder, exclude: ["**/node_modules"] }).map((file) =>
-      path.dirname(file),
-    );
-    const list = onSite(readFileSync(path.join(folder, "README.md"), "utf8"));
-    return [{ params: { example: "index" }, content: list }, ...names.toSorted().map(pageOf)];
-  },
-};
+/** Generated pages have no source that a reader could edit. */
+function writePage(name: string, markdown: string): void {
+  writeFileSync(path.join(pages, `${name}.md`), `---\neditLink: false\n---\n\n${markdown}`);
+}
+
+rmSync(pages, { recursive: true, force: true });
+mkdirSync(pages);
+writePage("index", onSite(readFileSync(path.join(folder, "README.md"), "utf8")));
+for (const readme of globSync("*/README.md", { cwd: folder, exclude: ["**/node_modules"] })) {
+  const example = path.dirname(readme);
+  writePage(example, pageOf(example));
+}
