@@ -1,4 +1,4 @@
-// Names the tests behind each promise of docs/guide/guarantees.md, and checks that they exist and that CI runs them.
+// Names the tests behind each promise of docs/guide/guarantees.md and unknown-options.md, and checks that they exist and that CI runs them.
 import { expect, test } from "vitest";
 import { type Evidence, evidenceProblems, readText } from "./evidence.ts";
 
@@ -157,7 +157,9 @@ const evidence: Readonly<Record<string, readonly [Evidence, ...Evidence[]]>> = {
     coord("directory/processes.long", "a paused holder keeps its lock through changes of the host"),
     ["coord/test/directory/judge-journal.ts", "no two processes hold the lock", "directory"],
   ],
-  "When another process becomes the host": [coord("directory/shared-directory", "each write in flight is applied once")],
+  "When another process becomes the host": [
+    coord("directory/shared-directory", "each write in flight is applied once"),
+  ],
   "An acknowledged change of a persistent node": [
     coord("directory/directory-log", "a power cut loses no persistent node"),
   ],
@@ -318,7 +320,6 @@ function statementsOf(markdown: string): readonly string[] {
   return markdown
     .slice(markdown.indexOf("\n## "))
     .replaceAll(/^\*\*Not guaranteed:\*\*\n\n(?:.+\n)+/gm, "")
-    .replace(/^### Mistakes of operators$.*?(?=^#)/ms, "")
     .replaceAll(/^#.*/gm, "")
     .trim()
     .split(/\n{2,}/)
@@ -331,7 +332,7 @@ function statementsOf(markdown: string): readonly string[] {
     .filter((statement) => statement !== "");
 }
 
-const page = readText("docs/guide/guarantees.md");
+const page = ["guarantees", "unknown-options"].map((name) => readText(`docs/guide/${name}.md`)).join("\n");
 const starts = [...Object.keys(evidence), ...remarks];
 const withoutEvidence = (text: string): readonly string[] =>
   statementsOf(text).filter((statement) => !starts.some((start) => statement.startsWith(start)));
