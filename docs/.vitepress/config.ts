@@ -57,11 +57,13 @@ export default defineConfig({
                 // A word of a guide is also in many pages of the API, so only names and error codes count fully there.
                 const isName = title.toLowerCase() === term && /^[a-z]+[A-Z]|^[A-Z][a-z]+[A-Z]/.test(title);
                 const isCode = page.includes("/api/errors") && title.includes("-") && title.split("-").includes(term);
-                return isName ? 2 : isCode ? 0.6 : 0.05;
+                return isName ? 0.8 : isCode ? 0.6 : 0.05;
               }
               if (/\/(design|contributing)\/|\/(measured|earlier-releases)\./.test(page)) return 0.1;
               // The sections of an example that are named like files have its source.
-              return page.includes("/examples/") && /\.\w+$/.test(title) ? 0.1 : 1;
+              if (page.includes("/examples/")) return /\.\w+$/.test(title) ? 0.1 : 1.1;
+              // The top of a guide introduces its subject.
+              return String(section?.["titles"]) === "" ? 1.5 : 1;
             },
           },
         },

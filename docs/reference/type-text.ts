@@ -21,6 +21,7 @@ export interface TypeScope {
 
 const computed = "…";
 const lineLengthMax = 80;
+const literalsMax = 20;
 
 /** Readable forms of helper types. `$0` and `$1` are their arguments. An empty form is left out of a union. */
 const helperForms: Readonly<Record<string, string>> = {
@@ -219,13 +220,20 @@ export function nameOf({ name, type }: ParameterReflection): string {
   return noun?.toLowerCase() ?? "options";
 }
 
+/** Shortens a long list of literals. TypeDoc expands an alias of a `keyof` to such a list. */
+function argumentText(type: SomeType | undefined, scope: TypeScope): string {
+  if (type?.type !== "union" || type.types.length <= literalsMax || type.types.some((one) => one.type !== "literal"))
+    return typeText(type, scope);
+  return [...type.types.slice(0, 3).map((one) => typeText(one, scope)), computed].join(" | ");
+}
+
 function parameterText(parameter: ParameterReflection, name: string, scope: TypeScope): string {
   const { flags, defaultValue, type } = parameter;
   const isOptional = flags.isOptional || defaultValue !== undefined;
   // TypeDoc drops the dots of `[T, ...T[]]`, a list with at least one element.
   const [first, second] =
     flags.isRest && type?.type === "tuple" ? type.elements.map((one) => typeText(one, scope)) : [];
-  const text = first !== undefined && first === second ? `${asOperand(first)}[]` : typeText(type, scope);
+  const text = first !== undefined && first === second ? `${asOperand(first)}[]` : argumentText(type, scope);
   return `${flags.isRest ? "..." : ""}${name}${isOptional ? "?" : ""}: ${text}`;
 }
 
