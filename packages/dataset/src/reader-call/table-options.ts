@@ -106,7 +106,7 @@ async function addLayout(
     const result = ["notes", "totals", "labeledTotals", "strays"].includes(kind) ? leftOut : "";
     if (kind !== "emptyRows") draft.comments.push(sentence(what + result));
   }
-  draft.comments.push(...(layout?.remarks ?? []).map(({ what }) => sentence(what)), ...comments);
+  draft.comments.push(...(layout?.remarks ?? []).map(sentence), ...comments);
 }
 
 export async function addCsvOptions(file: FoundFile, draft: Draft): Promise<void> {

@@ -1,7 +1,7 @@
 // Proposes the options for numbers, dates and missing values, and the types that they allow.
 import type { Context } from "../context.ts";
 import { optionsCode, quoted } from "../formats/advice/advised-options.ts";
-import { footnoteMark } from "../formats/advice/column-readings.ts";
+import { footnoteMark, formatWith } from "../formats/advice/column-readings.ts";
 import { withoutShortYear } from "../formats/advice/date-patterns.ts";
 import {
   proposedType,
@@ -13,12 +13,12 @@ import {
 import { conversionOf } from "../formats/advice/value-remedies.ts";
 import { typeOfTexts } from "../formats/csv/guess-type.ts";
 import { majorityOf } from "../formats/text/string-columns.ts";
-import { groupedByPoints } from "../formats/text/text-hints.ts";
 import type { DataFrame } from "../frame/data-frame.ts";
 import { textFormatOf } from "../plan/codecs/text-format.ts";
 import { stringType, type Schema } from "../plan/data-type.ts";
 import { sqlName } from "../plan/functions/sql-type.ts";
 import type { ScanNode } from "../plan/plan-node.ts";
+import { changeComments } from "./changed-values.ts";
 import {
   findCompactDates,
   foreignMonthComments,
@@ -99,6 +99,9 @@ export async function addValueOptions(
     if (pattern !== undefined) options["dateFormat"] = pattern;
     for (const { name } of dates) types.set(name, { kind: "date" });
   }
+  const symbols = [options["numberSymbols"] ?? []].flat().map(String);
+  const textFormat = formatWith(textFormatOf(scanOptions), { ...options, numberSymbols: symbols });
+  draft.comments.push(...changeComments(columns, types, textFormat));
   return schema.map((field) => ({ ...field, type: types.get(field.name) ?? field.type }));
 }
 
@@ -122,7 +125,7 @@ function commentsOf(columns: readonly SampledColumn[], proposal: ValueProposal):
   const choices = new Map<string, string>();
   const comments = columns.flatMap((column) => {
     const name = JSON.stringify(column.name);
-    const { type, options, strays = [], choice, example } = proposal.columns.get(column.name) ?? {};
+    const { type, strays = [], choice, example } = proposal.columns.get(column.name) ?? {};
     if (proposedType(column, proposal).kind !== "string") {
       const other = optionsCode(choice?.options ?? {});
       if (choice !== undefined && !choices.has(other))
@@ -135,14 +138,7 @@ function commentsOf(columns: readonly SampledColumn[], proposal: ValueProposal):
         );
       if (column.texts.includes("NaN") && !choices.has("NaN"))
         choices.set("NaN", `Column ${name} has NaN, which makes its sum NaN; if that means NULL, add it to nullValue.`);
-      // The column has numbers without the option too, but other ones.
-      const grouped =
-        column.type.kind === "double" && options?.["thousands"] === "." ? groupedByPoints(column.texts) : undefined;
-      return choice === undefined && grouped !== undefined
-        ? [
-            `Check column ${name}: ${quoted(grouped)} is read as ${grouped.replace(".", "")}, because other columns have decimal commas.`,
-          ]
-        : [];
+      return [];
     }
     const marker = markers.find((one) => column.texts.includes(one));
     const nulled = marker === undefined ? [] : [`Column ${name} also has NULL for ${quoted(marker)}.`];

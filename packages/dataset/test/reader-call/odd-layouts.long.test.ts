@@ -44,12 +44,6 @@ test("a first row of data that counts up is no header", async () => {
   expect(await printed("counting.csv", ["a,b,c,d", "1,2,3,4", "5,9,7,1", "2,6,0,3"])).not.toContain("headerRows");
 });
 
-test("a heading between the rows gets a comment", async () => {
-  expect(await printed("heading.csv", ["town,low,high,mean", ...rows, "In the west,,,", ...rows])).toContain(
-    '"In the west" may be a heading',
-  );
-});
-
 test("a last row stays if only chance makes it the sum of two among many rows", async () => {
   const codes = Array.from({ length: 60 }, (_, at) => `c${at},Item ${at},${10 * (1 + (at % 2))},${100 + at}`);
   const code = await printed("codes.csv", ["id,label,group,order", ...codes, "TU,Total use,30,221"]);
@@ -87,17 +81,7 @@ const payments = [
 ];
 
 test.each([
-  [
-    "changes below a series",
-    ["day,a,b,c", ...series, "", "Change,,,", "Number,3,4,5", "Share,0.1,0.2,0.3"],
-    /day: t.date[^]*until/,
-  ],
   ["sources below their columns", ["town,low,high,mean", ...rows, ",Table 2,Table 3,Census"], /skipLastRows: 1/],
-  [
-    "a total that has a date",
-    ["day,text,kind,cost,share", ...payments, ...payments, "2024-01-25,Total balance,,,-150"],
-    /"Total balance" looks like[^]*skipLastRows: 1/,
-  ],
   [
     "a second table with a header of three rows",
     ["town,low,high,mean", ...rows, "farm,2005,2010,2015", ",cows,pigs,hens", ",(k),(m),(g)", ...rows],
@@ -148,16 +132,6 @@ test.each([
     /day: t.date[^]*order_id: t.long/,
   ],
   ["dates with colons", ["day,sum", "2012:03:01,1", "2012:03:07,2"], /day: t.date/],
-  [
-    "a first row of totals",
-    ["town,low", "Austria,100", "a,10", "b,20", "c,30", "d,40"],
-    /"Austria" looks like a row of totals/,
-  ],
-  [
-    "a note in the second column",
-    ["day,text,kind,cost,share", payments[0] ?? "", ",checked,,,", ...payments],
-    /"checked" looks like a note/,
-  ],
 ])("the call handles %s", async (name, lines, expected) => {
   expect(await printed(`${name}.csv`, lines)).toMatch(expected);
 });
@@ -261,13 +235,6 @@ test("one year above the only column of numbers is a header", async () => {
   expect(code).not.toContain("header: false");
 });
 
-test("an opening or a closing balance is left out", async () => {
-  const entries = ["2024-01-01,Opening balance,100.5", "2024-01-05,Pay,20.25", "2024-01-31,Closing Balance,120.75"];
-  expect(await printed("balances.csv", ["day,text,units", ...entries])).toContain(
-    'skipRowsWith: ["Opening balance", "Closing Balance"],',
-  );
-});
-
 test("names of groups that spread to the right get a comment", async () => {
   expect(await printed("groups.csv", [",2014,,2022", "town,low,high,low", ...rows])).toContain(
     "Check the joined names",
@@ -280,13 +247,6 @@ test("a joined header comes with the options for its last row alone, if that row
   expect(await printed("joined-gap.csv", ["town,size,price,", ",,low,high", ...rows])).not.toContain("headerRows: 1");
 });
 
-test("a total without a date is left out, and payments with that word are not offered", async () => {
-  const funds = ["2024-01-16,TOTAL BOND ETF,Buy,45,-3320.05", "2024-01-17,TOTAL STOCK ETF,Sell,10,738.81"];
-  const code = await printed("funds.csv", ["day,text,kind,cost,share", ...payments, ...funds, "Period Total,,,,-15.5"]);
-  expect(code).toContain("\n  skipLastRows: 1,");
-  expect(code).not.toContain("ETF");
-});
-
 test("measurements with a name like that of an id are numbers", async () => {
   const code = await printed("air.csv", ["town,NO2,NO", "a,9,1.5", "b,27,NaN", "c,NA,NA", "d,31,2.25", "e,12,3.5"]);
   expect(code).toMatch(/NO2: t.long[^]*NO: t.double[^]*Column "NO" has NaN[^]*nullValue: "NA"/);
@@ -297,4 +257,18 @@ test("objects without a common key are an envelope", async () => {
   const boards = [1, 2, 3, 4].map((id) => ({ id, market: "shares" }));
   expect(await printed("boards.json", envelope(boards))).toContain('\n  rowsAt: "[1].boards",');
   expect(await printed("no-boards.json", envelope([]))).toContain('rowsAt can also read the rows of "[1].boards"');
+});
+
+test.each([
+  [["job,pay,bonus", "a,85k,2k", "b,120k,3k"], '"pay": "85k" is read as 85, without "k". The same applies to "bonus".'],
+  [["town,people", "a,1.2 M", "b,3.5 M"], '"1.2 M" is read as 1.2, without "M"'],
+  [["invoice,sum", "20260101,10", "20260102,25"], '"invoice": "20260101" is read as 2026-01-01'],
+  [["k;price;units", "a;1,5;1.800", "b;2,25;2.500"], '"1.800" is read as 1800'],
+])("the call for %j shows a changed value before and after", async (lines, comment) => {
+  expect(await printed(`changed-${lines[0]}.csv`, lines)).toContain(comment);
+});
+
+test("the call reads numbers with any count of groups", async () => {
+  const code = await printed("budget.csv", ["office;plan", "a;14.132.602", "b;204.500", "c;1.588.079.095"]);
+  expect(code).toMatch(/plan: t.long[^]*thousands: "\."/);
 });

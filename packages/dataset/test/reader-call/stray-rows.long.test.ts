@@ -16,10 +16,6 @@ async function save(lines: readonly string[], ending: string = "csv"): Promise<s
   return file;
 }
 
-function saveCopies(lines: readonly string[], count: number): Promise<string[]> {
-  return Promise.all(Array.from({ length: count }, () => save(lines)));
-}
-
 async function saveSheet(lines: readonly string[]): Promise<string> {
   const file = path.join(directory, `${(fileCount += 1)}.xlsx`);
   const text = t.string.nullable();
@@ -44,9 +40,7 @@ const towns = ["Graz,1203,1311", "Linz,2417,2522", "Wels,631,647", "Enns,118,129
 const payments = ["2024-01-02,Rent,-800.5", "2024-01-03,Pay,2100.25", "2024-01-05,Food,-31.75", "2024-01-09,Gas,-60.1"];
 
 test.each([
-  ["a total in the first row", [head, "Austria,4369,4609", ...towns], '"Austria"'],
   ["a repeated header", [head, ...towns, head, ...towns], '"town"'],
-  ["a balance", ["day,text,sum", "2024-01-01,Opening balance,77.5", ...payments], '"Opening balance"'],
   ["a lone line below the header", ["day,text,sum", "Card 49XX39,,", ...payments], '"Card 49XX39"'],
 ])("%s causes a warning, and the printed call leaves it out", async (_, lines, label) => {
   const file = await save(lines);
@@ -56,35 +50,47 @@ test.each([
   expect(await warningsOf(await save(lines), { skipRowsWith: [] })).toBe("");
 });
 
+test("a heading whose word is also a value of the data stays, with a warning", async () => {
+  const file = await save(["day,text,sum", "Rent,,", ...payments]);
+  expect(await warningsOf(file)).toContain('the row "Rent" looks like a heading or a note; filter such rows out');
+  expect(await printed(file)).not.toContain("\n  skip");
+});
+
 test.each([
-  [
-    "subtotals",
-    [head, ...towns.slice(0, 2), "Total east,3620,3833", ...towns.slice(2), "Total west,749,776", "Ried,5,6"],
-    'skipRowsWith: ["Total east", "Total west"]',
-  ],
-  ["headings", [head, "East,,", ...towns.slice(0, 2), "West,,", ...towns.slice(2)], 'skipRowsWith: ["East", "West"]'],
-  [
-    "continuations",
-    ["day,text,sum", ...Array.from({ length: 20 }, (_, at) => [...payments, `,part ${at},`]).flat(), ...payments],
-    'filter(col("day").isNotNull())',
-  ],
-])("%s stay in the printed call, and both reads name the remedy", async (_, lines, remedy) => {
-  const file = await save(lines);
-  expect(await warningsOf(file)).toContain(remedy);
-  const code = await printed(file);
-  expect(code).toContain(remedy);
+  ["a word and a sum", "All towns total,4369,4609"],
+  ["a word and a rounded sum", "Total of towns,4370,4610"],
+  ["no label and a sum", ",4369,1"],
+  ["a plain Total and another shape", "Total,,17"],
+])("the printed call leaves out a last row with %s", async (_, last) => {
+  expect(await printed(await save([head, ...towns, last]))).toContain("\n  skipLastRows: 1,");
+});
+
+test.each([
+  ["only a sum", [...towns, "Austria,4369,4609"]],
+  ["a sum in its first row", ["Austria,4369,4609", ...towns]],
+  ["only a word for totals", [...towns, "Total War,17,4"]],
+  ["a sum, and such a word inside another one", [...towns, "Gesamtschule,4369,4609"]],
+  ["no label", [...towns, ",17,4"]],
+  ["no label, and nearly a sum", [...towns, ",4370,4610"]],
+  ["the label of a statistic", [...towns, "Average,1092.25,1152.25"]],
+  ["a long title without numbers", [...towns, "Ask the office about the figures of the other towns,,"]],
+])("a row with %s is data", async (_, lines) => {
+  for (const file of [await save([head, ...lines]), await saveSheet([head, ...lines])]) {
+    expect(await warningsOf(file)).toBe("");
+    expect(await printed(file)).not.toMatch(/skip|\/\//);
+  }
+});
+
+test("the printed call keeps a plain Total that has no second sign, and repeats its warning", async () => {
+  const code = await printed(await save([head, ...towns, "Total,17,4"]));
+  expect(code).toMatch(/\/\/.*the row "Total" looks like a row of totals/);
   expect(code).not.toContain("\n  skip");
 });
 
-test("the filter for headings uses no column in which rows of data have a marker for NULL", async () => {
-  const section = (name: string): string[] => [`${name},,`, `${name} a,na,17`, `${name} b,3,40`, `${name} c,8,91`];
-  const code = await printed(await save(["item,old,new", ...["Ash", "Elm", "Fir", "Oak", "Yew"].flatMap(section)]));
-  expect(code).toContain('filter(col("new").isNotNull())');
-});
-
-test("the printed call names a row that sums up the rows below it", async () => {
-  const lines = [head, "Ried,5,6", "East,3620,3833", ...towns];
-  expect(await printed(await save(lines))).toMatch(/\/\/.*"East".*totals.*skipRowsWith: "East"/);
+test("a plain Total at the end of a long file warns if it exceeds the sampled rows together", async () => {
+  const rows = Array<string>(60_000).fill("Graz,2,10.5");
+  expect(await warningsOf(await save([head, ...rows, "Total,120000,630000"]))).toContain("pass skipLastRows: 1");
+  expect(await warningsOf(await save([head, ...rows, ",500000,1.5"]))).toBe("");
 });
 
 test.each(scaledSeeds(20))("the clean table %i causes no warning, and keeps its rows", async (seed) => {
@@ -121,63 +127,11 @@ test("payments to a shop with Total in its name are no totals, although one equa
   expect(await warningsOf(await save(["shop,amount", ...shops, "Total Wine,20", "Total Wine,33"]))).toBe("");
 });
 
-test("a doubtful row in one file does not hide the total of the next file", async () => {
-  const files = [await save([head, ...towns, "Ried,,", "Hall,5,6"]), await save([head, ...towns, "Austria,4369,4609"])];
-  const { warnings } = await collectWarnings(() => tutti.read.csv(files).count());
-  expect(warnings).toEqual([expect.stringContaining('"Austria"')]);
-});
-
-test.each([
-  ["a total in its first row", ["Austria,4369,4609", ...towns], "Austria"],
-  ["averages in its last row", [...towns, "Average,873.8,921.8"], "Average"],
-])("the 40th file of a read warns of %s", async (_, lines, label) => {
-  const files = await saveCopies([head, ...towns], 39);
-  files.push(await save([head, ...lines]));
-  const { warnings } = await collectWarnings(() => tutti.read.csv(files).count());
-  expect(warnings).toEqual([expect.stringContaining(`"${label}"`)]);
-});
-
-test.each([
-  ["above further rows", [...towns, "Total,4369,4609", "Zell,52,61", "Lech,14,12"]],
-  ["that is rounded, in the first row", ["Total,4370,4610", ...towns]],
-])("a labeled total %s warns", async (_, lines) => {
-  expect(await warningsOf(await save([head, ...lines]))).toContain('pass skipRowsWith: "Total"');
-});
-
-test("a total warns after the advice has removed the averages below it", async () => {
-  const long = await save([
-    head,
-    ...Array<string>(60_000).fill("Graz,2,10.5"),
-    "Total,120000,630000",
-    "Average,2,10.5",
-  ]);
-  expect(await warningsOf(long, { skipRowsWith: "Average" })).toContain("pass skipLastRows: 2");
-  const amounts = ["Ada,120.50", "Bob,-40.25", "Cy,310.00", "Dee,-75.10", "Eve,18.35", ",333.50", ",66.70"];
-  const short = await save(["payee,amount", ...amounts]);
-  expect(await warningsOf(short, { skipLastRows: 1 })).toContain("pass skipLastRows: 2");
-  expect(await warningsOf(short, { skipLastRows: 2 })).toBe("");
-  expect(await printed(short)).toContain("if so, pass skipLastRows: 2");
-});
-
-test("the printed call leaves out totals without a label above labeled averages", async () => {
-  const file = await save([head, ...towns, ",4369,4609", "Average,1092.25,1152.25"]);
-  expect(await printed(file)).toContain("skipLastRows: 2,");
-});
-
 test("the printed call names a total in a later file, which its schema would hide", async () => {
   const folder = await mkdtemp(path.join(directory, "days-"));
   for (const [day, end] of [[], [], ["Total,4369,4609"]].entries())
     await writeFile(path.join(folder, `${day}.csv`), [head, ...towns, ...end].join("\n"));
   expect(await printed(folder)).toMatch(/2\.csv: the row "Total" looks like a row of totals/);
-});
-
-test("a read searches only the first eight files that may have such rows", async () => {
-  const warningCountAfter = async (count: number): Promise<number> => {
-    const files = await saveCopies([head, ...towns, "Max,5,6"], count);
-    files.push(await save([head, "Austria,4369,4609", ...towns]));
-    return (await collectWarnings(() => tutti.read.csv(files).count())).warnings.length;
-  };
-  expect([await warningCountAfter(7), await warningCountAfter(8)]).toEqual([1, 0]);
 });
 
 test("a short line below the header does not make the printed call permissive", async () => {
@@ -186,9 +140,9 @@ test("a short line below the header does not make the printed call permissive", 
   expect(code).not.toContain("permissive");
 });
 
-test("a sheet whose values are all withheld has a header and a total, too", async () => {
-  const lines = ["area,Jobs,", ",number,conf", "Graz,-,-", "Linz,-,-", "Wels,-,-", "Column Total,-,-"];
-  expect(await warningsOf(await saveSheet(lines))).toContain("headerRows: 2, skipLastRows: 1");
+test("a sheet whose values are all withheld has a header, too", async () => {
+  const lines = ["area,Jobs,", ",number,conf", "Graz,-,-", "Linz,-,-", "Wels,-,-", "Enns,-,-"];
+  expect(await warningsOf(await saveSheet(lines))).toContain("headerRows: 2");
 });
 
 test("names that differ only in case cause a warning", async () => {
@@ -252,71 +206,10 @@ test("the printed call does not declare a double for a column with a late long i
 });
 
 const rates = ["Graz,12.53,1311", "Linz,24.17,2522", "Wels,63.19,647", "Enns,11.82,129", "Ried,40.07,830"];
-const rateHead = "town,rate,people";
-
-test.each([
-  ["means under any label", [rateHead, ...rates, "Austria,30.356,1087.8"], '"Austria"'],
-  ["several statistics", [rateHead, ...rates, "Median,24.17,830", "Minimum,11.82,129"], '["Median", "Minimum"]'],
-  ["a mean in the first row", [rateHead, "Mean,30.36,1088", ...rates], '"Mean"'],
-  ["shares below a total", [rateHead, ...rates, "Total,151.78,5439", "Share,4.5%,7.5%"], '["Share", "Total"]'],
-])("the printed call leaves out %s, and the plain read warns", async (_, lines, labels) => {
-  for (const file of [await save(lines), await saveSheet(lines)]) {
-    expect(await warningsOf(file)).toContain(`skipRowsWith: ${labels}`);
-    expect(await printed(file)).toContain(`\n  skipRowsWith: ${labels},`);
-  }
-});
-
-test.each([
-  ["a block after an empty row", ["", "Styria,17.2,88", "Tyrol,19.4,99"], 'skipRowsWith: ["Styria", "Tyrol"]'],
-  ["an average after empty rows", ["", "", "World Average,31.5,900"], 'skipRowsWith: "World Average"'],
-  ["a row without a label", [",17.2,88"], "skipLastRows: 1"],
-  ["an average that the rows do not confirm", ["EU average,17.2,88"], 'skipRowsWith: "EU average"'],
-])("%s at the end stays in the printed call, and both reads name the option", async (_, end, remedy) => {
-  const lines = [rateHead, ...rates, ...end];
-  for (const file of [await save(lines), await saveSheet(lines)]) {
-    expect(await warningsOf(file)).toContain(remedy);
-    const code = await printed(file);
-    expect(code).toContain(remedy);
-    expect(code).not.toContain("\n  skip");
-  }
-});
-
-test("a last row that nearly repeats the header is left out", async () => {
-  const file = await save([`${rateHead},size`, ...rates.map((row) => `${row},7`), `${rateHead},0`]);
-  expect(await warningsOf(file)).toContain("looks like a repeated header");
-  expect(await printed(file)).toContain('\n  skipRowsWith: "town",');
-});
-
-test("an average that has the year of the other rows causes a warning", async () => {
-  const lines = [...rates, "EU average,17.2,88"].map((row) => `${row},2023`);
-  expect(await warningsOf(await save([`${rateHead},year`, ...lines]))).toContain('skipRowsWith: "EU average"');
-});
-
-test("data with the words of statistics causes no warning", async () => {
-  expect(await warningsOf(await save([rateHead, ...rates, "Max,17.25,88"]))).toBe("");
-  expect(await warningsOf(await save([rateHead, "Mean age,1.5,2", ...rates, "Mean pay,17.25,88"]))).toBe("");
-});
-
-test("rows that have the sums of their dates are offered, wherever they stand", async () => {
-  const rowsOf = (town: string, sum: number): string[] => [1, 2].map((day) => `${town},2024-01-0${day},${sum * day}`);
-  const parts = [...rowsOf("Graz", 13), ...rowsOf("Linz", 29), ...rowsOf("Wels", 47)];
-  const lines = ["town,day,cases", ...parts, ...rowsOf("Total", 89), ...rowsOf("Enns", 0)];
-  expect(await printed(await save(lines))).toContain('if so, pass skipRowsWith: "Total"');
-});
 
 test("the printed call takes no section whose rows are all skipped", async () => {
   const lines = ["Kind,a,b,c,d,e,f", "Account,1,2,3,4,5,6", "Cash,5", "Trade,A,1", "Trade,B,2", "Fee,a,b,1"];
   expect(await printed(await save(lines), { skipRowsWith: "Account" })).not.toContain("\n  skipRows: 0,");
-});
-
-test("a label that all rows share marks no totals", async () => {
-  const lines = ["Austria,4369,4609", ...towns, "Austria,4369,4609", ...towns].map((row) => `World Total,${row}`);
-  expect(await printed(await save([`partner,${head}`, ...lines]))).not.toContain("World Total");
-});
-
-test("one option names all doubtful rows", async () => {
-  const code = await printed(await save([rateHead, "East,,", ...rates, "EU average,17.2,88"]));
-  expect(code).toContain('To leave out all of these rows, pass skipRowsWith: ["East", "EU average"]');
 });
 
 test("the printed call names each table above the one that it reads", async () => {

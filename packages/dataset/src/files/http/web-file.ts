@@ -7,6 +7,7 @@ import { namingFailures, unreachable } from "../unreachable.ts";
 import { isTransient } from "./ask-service.ts";
 import { askWeb, refused } from "./ask-web.ts";
 import { needsDecoding } from "./content-coding.ts";
+import { mayBeCut, warnOfCut, warnOfPage } from "./doubt-response.ts";
 import type { HttpAnswer, HttpStream } from "./http-client.ts";
 import { createHttpReader, type HttpSource } from "./http-reader.ts";
 import { findWhole, isWholeVersion, keepWhole, markCurrent, type WholeResponse } from "./whole-responses.ts";
@@ -18,6 +19,9 @@ import { findWhole, isWholeVersion, keepWhole, markCurrent, type WholeResponse }
 export async function lookAtWebFile(url: string, signal: AbortSignal | undefined): Promise<FileStatus | undefined> {
   const status = await statusOf(url, { signal, keepsCoding: false });
   markCurrent(url, status);
+  // Some servers state the type HTML for every response, so the content decides.
+  if (status !== undefined && status.bytes > 0 && (status.isHtml === true || isWholeVersion(status)))
+    await warnOfPage(url, await openWebFile(url, status, signal));
   return status;
 }
 
@@ -31,7 +35,12 @@ interface LookOptions {
   readonly keepsCoding: boolean;
 }
 
-async function statusOf(url: string, options: LookOptions): Promise<FileStatus | undefined> {
+interface WebStatus extends FileStatus {
+  /** Set if the server states the type HTML for a file that is read by ranges. */
+  readonly isHtml?: true;
+}
+
+async function statusOf(url: string, options: LookOptions): Promise<WebStatus | undefined> {
   const { signal, keepsCoding } = options;
   const sizeOf = (one: HttpStream): number =>
     keepsCoding || !needsDecoding(url, one.headers) ? sizeIn(one) : Number.NaN;
@@ -58,8 +67,9 @@ async function statusOf(url: string, options: LookOptions): Promise<FileStatus |
   }
   const { status, headers, body } = response;
   if (isMissing(status)) return undefined;
+  const isHtml = /^text\/html/i.test(headers["content-type"] ?? "");
   // The server of a single-page application responds to each GET with its page.
-  if (isMissingForHead && /^text\/html/i.test(headers["content-type"] ?? "")) {
+  if (isMissingForHead && isHtml) {
     body.destroy();
     return undefined;
   }
@@ -76,7 +86,7 @@ async function statusOf(url: string, options: LookOptions): Promise<FileStatus |
   else body.destroy();
   if (status !== 200 && status !== 206) throw refused(url, status);
   if (Number.isNaN(bytes)) return (known ?? (await download(url, options))).status;
-  return { ...statusIn(headers), bytes };
+  return { ...statusIn(headers), bytes, ...(isHtml && { isHtml }) };
 }
 
 function isMissing(status: number): boolean {
@@ -103,12 +113,15 @@ async function receive(
     response.body.destroy();
     throw refused(url, response.status);
   }
-  return await keepWhole(url, keepsCoding ? { ...response, headers: {} } : response, signal).catch(
-    (thrown: unknown) => {
-      throwIfAborted(signal);
-      throw unreachable(url, thrown);
-    },
-  );
+  const isDoubted = mayBeCut(url, response.headers);
+  // Without its ETag, the next query downloads a doubted response again.
+  const headers = keepsCoding || isDoubted ? {} : response.headers;
+  const whole = await keepWhole(url, { ...response, headers }, signal).catch((thrown: unknown) => {
+    throwIfAborted(signal);
+    throw unreachable(url, thrown);
+  });
+  if (isDoubted) warnOfCut(url);
+  return whole;
 }
 
 class CodedResponse extends Error {}

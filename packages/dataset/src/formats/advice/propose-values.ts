@@ -3,7 +3,7 @@ import { textFormatOf, type TextFormat } from "../../plan/codecs/text-format.ts"
 import { isMoment, isNumeric, stringType, type DataType } from "../../plan/data-type.ts";
 import { nullValuesOf, type ScanNode } from "../../plan/plan-node.ts";
 import { typeOfTexts } from "../csv/guess-type.ts";
-import { spellingOf } from "../text/spellings.ts";
+import { createSpeller, spellingOf } from "../text/spellings.ts";
 import { isIdentifier, majorityOf } from "../text/string-columns.ts";
 import type { AdvisedOptions } from "./advised-options.ts";
 import { declaredTest, footnoteMark, formatWith } from "./column-readings.ts";
@@ -100,8 +100,9 @@ function kindOf({ name, texts, type, kind, isDeclared }: SampledColumn): Parted[
   const majority =
     isDeclared === true ? undefined : majorityOf(texts.filter((text) => !isPlaceholder(text.trim())).map(compact));
   if (majority === undefined) return undefined;
+  const spell = createSpeller(texts);
   const { spelled = [], others = [] } = Object.groupBy(new Set(texts), (text) =>
-    spellingOf(compact(text)) === majority ? "spelled" : "others",
+    spell(compact(text)) === majority ? "spelled" : "others",
   );
   const isText = others.length > 0 && others.every((text) => isPlaceholder(text.trim()));
   return isIdentifier({ name, spelled, others: isText ? ["-"] : others }) ? undefined : majority;
@@ -109,7 +110,7 @@ function kindOf({ name, texts, type, kind, isDeclared }: SampledColumn): Parted[
 
 /** Removes the spaces and the last point of dates such as `19. 4. 2019` and `2019.04.19.`. */
 function compact(text: string): string {
-  return text.trim().replace(/^(\d+)\. ?(\d+)\. ?(\d+)\.?/, "$1.$2.$3");
+  return text.trim().replace(/^(\d+)\. ?(\d+)\. ?(\d+)(?!\.?\d)\.?/, "$1.$2.$3");
 }
 
 const withheld = /^(?:not (?:available|applicable|published|reported)|suppressed|confidential)$/i;
@@ -144,6 +145,7 @@ function partOf(
 ): Parted {
   const { kind, texts, type, isDeclared } = column;
   const fits = isDeclared === true && kind === "number" ? declaredTest(type, format) : undefined;
+  const spell = createSpeller(texts);
   const {
     values = [],
     markers = [],
@@ -155,9 +157,9 @@ function partOf(
     if (kind === "number" && /^(?:NaN|[+-]?Inf(?:inity)?)$/i.test(word) && format.decimal === ".") return "values";
     // No pattern helps with a date of ISO 8601 that does not exist.
     if (/^\d{4}-\d\d-\d\d(?:[T ]\d\d:\d\d(?::\d\d)?)?$/.test(word)) return "strays";
-    if (spellingOf(compact(word)) === kind || (kind === "date" && isDeclared === true && /^\d{8}$/.test(word)))
+    if (spell(compact(word)) === kind || (kind === "date" && isDeclared === true && /^\d{8}$/.test(word)))
       return "values";
-    if (kind === "number" && spellingOf(word.replace(footnoteMark, "").trim()) === kind) return "values";
+    if (kind === "number" && spell(word.replace(footnoteMark, "").trim()) === kind) return "values";
     return isMarker(text) ? "markers" : "strays";
   });
   return { ...column, values: values.map((text) => text.trim()), markers, strays };

@@ -72,15 +72,6 @@ export function cellKindOf(cell: string = ""): CellKind {
   return text === "" || isPlaceholder(text) ? "none" : "text";
 }
 
-export function namesBalance(cell: string): boolean {
-  return /^(?:(?:opening|closing|beginning|ending) balance|balance (?:brought|carried) forward|(?:anfangs|end)saldo|saldovortrag.*)$/i.test(
-    cell,
-  );
-}
-
-export const noteStart: RegExp =
-  /^(?:(?:data )?sources?|(?:foot)?notes?|quellen?|fuente|fonte|notas?|anmerkung(?:en)?|hinweis|key|contact)\s*(?:\d*:|$)|^(?:©|copyright\b|\*+\s*\S|[([]\w[)\]] |\d[.)/]? \p{L}+ \p{L}+ |end of\b)/iu;
-
 /** Number of first rows that decide the shape. */
 const shapeRows = 200;
 

@@ -2,7 +2,7 @@
 import type { ScanNode } from "../../plan/plan-node.ts";
 import { hasRowOptions, isFilled, type TableRow } from "../text/odd-rows.ts";
 import type { Step } from "../text/repair-records.ts";
-import { createGap, createRowFilter, joinedNames, type Gap } from "../text/table-edges.ts";
+import { createGap, createRowFilter, isPastFirstRows, joinedNames, type Gap } from "../text/table-edges.ts";
 import {
   afterLine,
   csvField,
@@ -13,6 +13,7 @@ import {
   type CsvText,
 } from "./csv-records.ts";
 import { escapeQuotes } from "./escape-quotes.ts";
+import { createRunFinder } from "./simple-lines.ts";
 import { separators, startOf, type CsvForm, type CsvHints } from "./sniff-csv.ts";
 
 export interface CsvCut {
@@ -154,8 +155,23 @@ function createBodyStep(
       else if (hasBlankRows) write(row, "");
     },
   });
-  return ({ text, reachesEnd }) => {
+  const findRun = createRunFinder(syntax, Number(options["skipLastRows"] ?? 0));
+  let wasEmpty = false;
+  /** Passes the simple lines at the start of a text as one row, if the filter needs none of their values. Returns their end. */
+  const passRun = (text: string): number => {
+    if (wasEmpty || options["skipRowsWith"] || !isPastFirstRows(gap)) return 0;
+    const { end, lineCount } = findRun(text);
+    if (end === 0) return 0;
+    const lines = text.slice(0, end).replaceAll("\r\n", "\n").slice(0, -1);
+    const row = { text: lines, values: [], line: linesRead + 1, lineEnds: lineCount - 1, isPart: false };
+    filter(row, { isEmpty: false, isApart: false });
+    linesRead += lineCount;
+    return end;
+  };
+  return ({ text: all, reachesEnd }) => {
     output = "";
+    const start = passRun(all);
+    const text = all.slice(start);
     let end = 0;
     const records = parseCsv({ text, reachesEnd }, syntax);
     for (const { values, line, lineEnds, lineEnd, isMisquoted, ...place } of records) {
@@ -181,9 +197,10 @@ function createBodyStep(
       }
       end = afterLine(text, place.end);
       lastLineEnd = lineEnd;
+      wasEmpty = isEmpty;
     }
     const last = records.at(-1);
     linesRead += last === undefined ? 0 : last.line + last.lineEnds;
-    return { output, end };
+    return { output, end: start + end };
   };
 }

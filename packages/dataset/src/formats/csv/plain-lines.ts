@@ -1,13 +1,12 @@
 // Learns from the first records of a sample which lines add nothing to it. One expression then checks those lines, and nobody parses them.
 import { escapeRegExp, inAnyCase } from "../../base/escape-reg-exp.ts";
-import type { TextFormat } from "../../plan/codecs/text-format.ts";
-import { totalWords } from "../text/spellings.ts";
+import { totalWords } from "../text/row-labels.ts";
 import type { PatternLearner, PlainPattern } from "./csv-records.ts";
-import { absorbedBy, createTypeGuess, type TypeGuess } from "./guess-type.ts";
+import { absorbedBy, createTypeGuess, type GuessFormat, type TypeGuess } from "./guess-type.ts";
 
 /** The options with which the values of a sample are read. */
 export interface ValueRules {
-  readonly format: TextFormat;
+  readonly format: GuessFormat;
   readonly nullValues: readonly string[];
 }
 

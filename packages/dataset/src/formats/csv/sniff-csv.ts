@@ -157,7 +157,11 @@ export function startOf(
   };
 }
 
-/** Returns the best table, and another one that fits as well. The comma loses if it is part of numbers and sentences. */
+/**
+ * Returns the best table, and another one that fits as well. The comma loses if each comma stands between digits or before a space. Without
+ * a header, it loses only to amounts such as `-800,00`. It still wins if the other separator only parts lists, as in `1,10;20`, or if it
+ * gives more columns and is no part of numbers.
+ */
 function bestOf(tables: readonly Table[]): readonly [best: Table, rival?: Table] {
   const best = tables.reduce((one, other) => (isBetter(other, one) ? other : one));
   const isQuotedWell = ({ records }: Table): boolean => !records.some(({ isMisquoted }) => isMisquoted);

@@ -1,4 +1,5 @@
 // The ways in which people write numbers and dates. They only cause warnings, and never decide a type or a value.
+import { totalLabel } from "./row-labels.ts";
 
 /** `missing`: a word for NULL. `total`: the label of a row of totals. `code`: digits that a number would not keep. */
 export type Spelling = "number" | "date" | "missing" | "total" | "code" | "text";
@@ -28,9 +29,6 @@ function after(start: RegExp, source: string, flags: string): Form {
   let whole: RegExp | undefined;
   return { test: (text) => start.test(text) && (whole ??= new RegExp(source, flags)).test(text) };
 }
-
-export const totalWords = "(?:(?:grand |sub)?totals?|sum|summe|gesamt):?";
-export const totalLabel: RegExp = new RegExp(`^${totalWords}$`, "i");
 
 /** A pattern for the start of every string that is spelled like a date. Few other strings start so. */
 export const dateStart: string = [
@@ -62,4 +60,22 @@ export function spellingOf(text: string): Spelling {
 /** Like {@link spellingOf}, but quicker for other strings. */
 export function isSpelledAsDate(text: string): boolean {
   return mayBeDate.test(text) && spellingOf(text) === "date";
+}
+
+/** Three or more groups after points. {@link spellingOf} takes such a number for text, because `192.168.100.200` looks the same. */
+const manyGroups = /(?<![\d.])([1-9]\d{0,2})(?:\.\d{3}){3,}(?![\d.])/;
+
+function isAddress(text: string): boolean {
+  return /^\d{1,3}(?:\.\d{1,3}){3}$/.test(text) && text.split(".").every((part) => Number(part) < 256);
+}
+
+/** Like {@link spellingOf}, for the values of one column. Its numbers may have any count of groups, unless all of them can be IP addresses. */
+export function createSpeller(column: readonly string[]): (text: string) => Spelling {
+  const isNumber = (text: string): boolean => spellingOf(text.replace(manyGroups, "$1.000")) === "number";
+  let hasNumbers: boolean | undefined;
+  return (text) => {
+    if (!manyGroups.test(text) || !isNumber(text)) return spellingOf(text);
+    hasNumbers ??= column.some((one) => isNumber(one.trim()) && !isAddress(one.trim()));
+    return hasNumbers ? "number" : "text";
+  };
 }

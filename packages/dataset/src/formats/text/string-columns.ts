@@ -4,7 +4,7 @@ import { hideSecrets } from "../../base/hide-secrets.ts";
 import type { TextFormat } from "../../plan/codecs/text-format.ts";
 import { typedColumn, type ScanNode } from "../../plan/plan-node.ts";
 import { layoutHint, totalsRemedy, unitsOf, warnOfTotals, type SampledTable } from "./odd-rows.ts";
-import { spellingOf, type Spelling } from "./spellings.ts";
+import { createSpeller, spellingOf, type Spelling } from "./spellings.ts";
 
 export interface StringColumn {
   readonly name: string;
@@ -34,6 +34,8 @@ export interface StringWarning {
   readonly isAmbiguous?: boolean;
   /** True if the column has the name of an id. Programs for 0.1.5 read it without a warning, so it needs a code that they cannot fail on. */
   readonly isNamedAsId?: boolean;
+  /** True if most values have three or more groups after points. Ids look so too, so it has a code of its own. */
+  readonly hasManyGroups?: boolean;
   /** The values for which the advice still has to find the cause and the remedy. undefined: `what` has them. */
   readonly suspect?: { readonly kind: "number" | "date"; readonly texts: readonly string[] };
   /** True if it is raised for a query that casts the strings as they are, and for no other. */
@@ -82,8 +84,9 @@ export function findStringWarnings(columns: readonly StringColumn[], reading: Re
       if (cause !== undefined) return warning(cause);
       const kind = majorityOf(texts);
       if (kind === undefined || (kind === "number" && !hasNumbers)) return [];
+      const spell = createSpeller(texts);
       const { spelled = [], others = [] } = Object.groupBy(new Set(texts), (text) =>
-        spellingOf(text.trim()) === kind ? "spelled" : "others",
+        spell(text.trim()) === kind ? "spelled" : "others",
       );
       const what = `is read as a string; so is the whole column, although it has mostly ${kind}s`;
       const isAmbiguous =
@@ -105,7 +108,12 @@ export function findStringWarnings(columns: readonly StringColumn[], reading: Re
           isAmbiguous,
           isShared: true,
         });
-      return warning(what, { isAmbiguous, isNamedAsId, suspect: { kind, texts } });
+      return warning(what, {
+        isAmbiguous,
+        isNamedAsId,
+        hasManyGroups: majorityOf(texts, spellingOf) !== kind,
+        suspect: { kind, texts },
+      });
     },
   );
   raiseStringWarnings(totals);
@@ -129,7 +137,8 @@ export function raiseStringWarnings(all: readonly StringWarning[], raise: Warnin
     const code = of.every(({ isAboutCast, isNamedAsId }) => isAboutCast === true || isNamedAsId === true)
       ? "TUTTI_UNCLEAR_VALUES"
       : ofStrings;
-    raise({ code, message: hideSecrets(what), repeats: true });
+    const isGrouped = of.every(({ hasManyGroups }) => hasManyGroups === true);
+    raise({ code: isGrouped ? "TUTTI_GROUPED_DIGITS" : code, message: hideSecrets(what), repeats: true });
   };
   const shared = all.find(({ isShared }) => isShared === true);
   const warnings = all.filter((one) => one.isShared !== true || one === shared);
@@ -148,9 +157,12 @@ export function votingPositions(valueCount: number): readonly number[] {
 }
 
 /** Words for NULL and labels of totals do not count. undefined: most values are neither numbers nor dates. */
-export function majorityOf(texts: readonly string[]): "number" | "date" | undefined {
+export function majorityOf(
+  texts: readonly string[],
+  spell: (text: string) => Spelling = createSpeller(texts),
+): "number" | "date" | undefined {
   const votes = votingPositions(texts.length)
-    .map((at) => spellingOf(texts[at]?.trim() ?? ""))
+    .map((at) => spell(texts[at]?.trim() ?? ""))
     .filter((vote) => vote !== "missing" && vote !== "total");
   return (["number", "date"] as const).find((kind) => 2 * votes.filter((vote) => vote === kind).length > votes.length);
 }

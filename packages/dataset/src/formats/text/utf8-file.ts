@@ -66,7 +66,10 @@ export async function writeUtf8(
   const isStrictCut = cut !== undefined && cut.syntax.tolerance === undefined;
   const keepsBytes = isStrictCut || (rowsAt !== undefined && options.quotesNumbers === undefined);
   const decoder = createDecoder("utf-8");
-  const clean = cleanerOf(isStrictCut ? { ...options, lineEndsOutside: syntaxOfBytes(cut.syntax) } : options);
+  // A cut that chooses rows writes each of them with `\n`.
+  const isClean = cut?.rows !== undefined && options.clearsSpaces !== true;
+  const quoting = isStrictCut ? syntaxOfBytes(cut.syntax) : options.lineEndsOutside;
+  const clean = cleanerOf({ ...options, lineEndsOutside: isClean ? undefined : quoting });
   const convert = (chunk: Buffer, isLast: boolean): Buffer | string =>
     keepsBytes
       ? Buffer.from(clean(chunk.toString("latin1"), isLast), "latin1")
@@ -75,7 +78,7 @@ export async function writeUtf8(
   try {
     for await (const chunk of repair === undefined ? content : repairRecords(content, repair, onMalformed)) {
       signal?.throwIfAborted();
-      await writer.append(convert(chunk, false));
+      await writer.append(isClean && isStrictCut ? chunk : convert(chunk, false));
     }
     await writer.append(convert(Buffer.alloc(0), true));
   } finally {

@@ -91,13 +91,24 @@ const letters: Readonly<Record<string, string>> = {
   "%": "%",
 };
 
-/** Returns an expression that matches the texts of a pattern. */
+/** Returns an expression that matches the texts of a pattern. It has a group for each field. */
 export function expressionOf(pattern: string): RegExp {
   if (!pattern.includes("%")) return new RegExp(grammarOf(pattern, true).source, "i");
   const parts = pattern.split(/(%-?[A-Za-z%])/);
   const source = parts.map((part) => {
     if (!part.startsWith("%") || part.length < 2) return escapeRegExp(part);
-    return letters[part.at(-1) ?? ""] ?? ".+";
+    return `(${letters[part.at(-1) ?? ""] ?? ".+"})`;
   });
   return new RegExp(`^${source.join("")}$`, "u");
+}
+
+/** True if a pattern reads a date or a timestamp of ISO 8601, and takes its month for the day. */
+export function swapsIsoDates(pattern: string): boolean {
+  const dayOf = (text: string): string | undefined => {
+    const at = pattern.includes("%")
+      ? (pattern.match(/%-?[A-Za-z%]/g) ?? []).findIndex((part) => part.endsWith("d"))
+      : grammarOf(pattern, true).roles.indexOf("day");
+    return at < 0 ? undefined : expressionOf(pattern).exec(text)?.[at + 1];
+  };
+  return ["2024-03-04", "2024-03-04 05:06:07", "2024-03-04 05:06:07.891"].some((text) => dayOf(text) === "03");
 }

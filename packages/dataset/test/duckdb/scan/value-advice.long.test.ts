@@ -1,7 +1,7 @@
 import { createPrng } from "@tutti/stdx";
 import { expect, test } from "vitest";
 import { encodeString } from "../../../src/formats/excel/excel-cells.ts";
-import { t, type DataFrame } from "../../../src/index.ts";
+import { createContext, t, type DataFrame } from "../../../src/index.ts";
 import { collectWarnings } from "../../collect-warnings.ts";
 import { openWithFolder } from "../../open-with-folder.ts";
 
@@ -84,14 +84,42 @@ test("the reader parses every sampled value as the type that inference has chose
   }
 });
 
-test.each([
-  ["1,5", "1.200", { decimal: "," }, 1.5],
-  ["1.200,5", "1.07", { decimal: ",", thousands: "." }, 1200.5],
-  ["2024-01-31", "0000-00-00", { timestampFormat: "d.M.yyyy H:mm" }, new Date("2024-01-31")],
-])("after %j, the value %j is malformed, and a query can drop its row", async (first, second, options, value) => {
-  const frame = csv(`k;v\na;${first}\nb;${second}\n`, options);
-  expect(await frame.where("k = 'a'").collect()).toEqual([{ k: "a", v: value }]);
+test("beside a pattern, an impossible date is malformed, and a query can drop its row", async () => {
+  const frame = csv("k;v\na;2024-01-31\nb;0000-00-00\n", { timestampFormat: "d.M.yyyy H:mm" });
+  expect(await frame.where("k = 'a'").collect()).toEqual([{ k: "a", v: new Date("2024-01-31") }]);
   await expect(frame.collect()).rejects.toMatchObject({ code: "invalid-cast" });
+});
+
+test.each([
+  ["1,5", "1.200", { decimal: "," }],
+  ["1.200,5", "2.25", { decimal: ",", thousands: "." }],
+])(
+  "after %j, the value %j keeps its column a string, because the reader rejects it",
+  async (first, second, options) => {
+    const { result, warnings } = await collectWarnings(() => csv(`k;v\na;${first}\nb;${second}\n`, options).collect());
+    expect(result.map(({ v }) => v)).toEqual([first, second]);
+    expect(warnings.join()).toContain(`"${second}" is read as a string`);
+  },
+);
+
+test.each([
+  ["14.132.602", "1.588.079.095"],
+  ["1.588.079.095", "2.100.200.250"],
+  ["-12.588.079.095.001", "1.100.200.250"],
+])("the numbers %s and %s get the advice thousands", async (first, second) => {
+  const text = `k;v\na;${first}\nb;${second}\n`;
+  const { warnings } = await collectWarnings(() => csv(text, {}).collect());
+  expect(warnings).toEqual([expect.stringContaining('pass the option decimal: ",", thousands: "."')]);
+  const rows = await csv(text, { decimal: ",", thousands: "." }).collect();
+  expect(rows.map(({ v }) => v)).toEqual([first, second].map((one) => BigInt(one.replaceAll(".", ""))));
+});
+
+test("a column of IP addresses causes no warning, and one of long numbers has a code of its own", async () => {
+  const addresses = csv("k;v\na;192.168.100.200\nb;172.116.254.101\nc;10.0.0.1\nd;n/a\n", {});
+  expect((await collectWarnings(() => addresses.collect())).warnings).toEqual([]);
+  await using own = createContext({ failOnWarnings: ["TUTTI_GUESSED_DATA", "TUTTI_GROUPED_DIGITS"] });
+  const ids = own.read.csv(Buffer.from("k;v\na;1.023.456.789\nb;1.098.765.432\n"));
+  await expect(ids.collect()).rejects.toMatchObject({ warningCode: "TUTTI_GROUPED_DIGITS" });
 });
 
 test("after decimal commas, a point that cannot separate thousands is a decimal point", async () => {

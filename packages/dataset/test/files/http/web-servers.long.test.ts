@@ -375,3 +375,42 @@ test("a gzip member after zero bytes fails the read of a response, and zero byte
   await expect(tutti.read.csv(`${damaged}/a.csv`).count()).rejects.toThrow("data follows the zero bytes");
   expect(await tutti.read.csv(`${await serve(chunked(padded, coded("gzip")))}/a.csv`).count()).toBe(1);
 });
+
+const page = Buffer.from("<!DOCTYPE html>\n<html>\n<p>Log in</p>\n</html>\n");
+const html = { "content-type": "text/html" };
+
+/** Serves a content that only the end of the connection ends. */
+function untilClose(content: Buffer): Handler {
+  const head = Buffer.from('HTTP/1.1 200 OK\r\netag: "1"\r\nconnection: close\r\n\r\n');
+  return ({ socket, method }) => socket.end(method === "HEAD" ? head : Buffer.concat([head, content]));
+}
+
+test.each([
+  ["has neither a size nor chunks", untilClose(Buffer.from("id\n1\n2\n")), "a response that broke off"],
+  ["is a page without a size", chunked(page), "an HTML page"],
+  ["is a page with a size", ranges(page, html), "an HTML page"],
+])("a response that %s causes a warning in each query", async (_, handler, text) => {
+  const url = `${await serve(handler)}/sales.csv?token=secret`;
+  expect(await tutti.read.csv(url).count()).toBeGreaterThan(1);
+  await using strict = createContext({ failOnWarnings: ["TUTTI_UNCLEAR_RESPONSE"] });
+  for (const read of [() => strict.read.csv(url), () => strict.read.csv(url), () => strict.textFile(url)]) {
+    const error: unknown = await read()
+      .count()
+      .catch((thrown: unknown) => thrown);
+    expect(error).toMatchObject({
+      warningCode: "TUTTI_UNCLEAR_RESPONSE",
+      message: expect.stringContaining(text) as string,
+    });
+    expect(inspect(error)).not.toContain("secret");
+  }
+});
+
+test.each([
+  ["a.csv", chunked(Buffer.from("id\n1\n"))],
+  ["a.php", ranges(Buffer.from("id\n1\n"), html)],
+  ["a.csv.gz", untilClose(gzipSync("id\n1\n"))],
+  ["a.html", ranges(page, html)],
+])("the complete response for %s causes no warning", async (name, handler) => {
+  await using strict = createContext({ failOnWarnings: ["TUTTI_UNCLEAR_RESPONSE"] });
+  expect(await strict.textFile(`${await serve(handler)}/${name}`).count()).toBeGreaterThan(1);
+});

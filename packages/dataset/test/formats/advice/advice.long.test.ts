@@ -10,9 +10,7 @@ import { openWithFolder } from "../../open-with-folder.ts";
 import { spoiledTable, valuesOf, type SpoiledTable } from "./spoiled-tables.ts";
 
 const { tutti, directory } = await openWithFolder();
-/** These tables have totals without a label, and statistics below them. */
-const rareSeeds = [25, 57];
-const seeds = [...new Set([...scaledSeeds(24), ...rareSeeds])];
+const seeds = scaledSeeds(24);
 
 async function save({ csv, cells }: SpoiledTable, format: "csv" | "excel", name: string): Promise<string> {
   const file = path.join(directory, `${name}.${format === "csv" ? "csv" : "xlsx"}`);

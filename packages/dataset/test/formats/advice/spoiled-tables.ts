@@ -72,7 +72,11 @@ export function spoiledTable(prng: Prng): SpoiledTable {
   const names = ["town", "day", "amount", "units"];
   const header = pick([names], [names], [["", "", "Sales", ""], names], [names, ["", "", "(net)", "(pieces)"]]);
   const sum = (key: "cents" | "units"): number => clean.reduce((total, row) => total + (row[key] ?? 0), 0);
-  const totals = pick([], [], [[pick("Total", "All towns", ""), "", spellAmount(sum("cents")), String(sum("units"))]]);
+  const totals = pick(
+    [],
+    [],
+    [[pick("Total", "Total of towns", ""), "", spellAmount(sum("cents")), String(sum("units"))]],
+  );
   const other = [["Staff"], ["office", "since", "pay", "heads"], ["", "(day)", "(gross)", "(all)"], body[0] ?? []];
   const notes = pick(
     [],
@@ -91,26 +95,9 @@ export function spoiledTable(prng: Prng): SpoiledTable {
     (cell) => (/^\d|^-/.test(cell) ? csvField(cell, { separator }) : `"${cell}"`),
   );
   const lineEnd = pick("\n", "\r\n");
-  const sums = [spellAmount(sum("cents")), String(sum("units"))];
-  const balance = ["Opening balance", spellDate("2024", "01", "01"), spellAmount(7701), "1"];
-  const first = pick([], [], [balance], totals.length === 0 ? [["Country", "", ...sums]] : []);
   // A printed report repeats its header on each page.
   const between = [...gap, ...pick([], [], header.length === 1 ? header : [])];
-  const mean = Math.round(sum("cents") / clean.length);
-  const average = [pick("Average", "Simple mean", "Durchschnitt"), "", spellAmount(mean), ""];
-  const maximum = ["Maximum", "", spellAmount(Math.max(...clean.map(({ cents }) => cents))), ""];
-  const statistics = first.length > 0 ? [] : pick([], [average], [average, maximum]);
-  const cells = [
-    ...titles,
-    ...header,
-    ...first,
-    ...body.slice(0, 4),
-    ...between,
-    ...body.slice(4),
-    ...totals,
-    ...statistics,
-    ...notes,
-  ];
+  const cells = [...titles, ...header, ...body.slice(0, 4), ...between, ...body.slice(4), ...totals, ...notes];
   const lines = cells.map((row) =>
     (isPadded ? names.map((_, at) => row[at] ?? "") : row)
       .map((cell) => (cell === "" || cell.startsWith('"') ? cell : field(cell)))

@@ -20,16 +20,15 @@ async function warningsOf(content: string | Buffer, options: object = {}): Promi
 }
 
 const labeled: unknown = expect.stringMatching(/^\[TUTTI_AMBIGUOUS_INPUT\] .*row of totals.*filter it out/);
-const inside: unknown = expect.stringMatching(/^\[TUTTI_UNCLEAR_TABLE\] .*if so, pass skipRowsWith: "Total"/);
 
 test.each([
   ["town,n\nGraz,3\nLinz,5\nTotal,8", [labeled]],
   ["town,n,price\nGraz,3,1.5\nLinz,5,2.5\nGrand Total:,,99\n,,", [labeled]],
-  ["town,n\nTotal,0.3\nGraz,0.1\nLinz,0.2", [labeled, inside]],
+  ["town,n\nTotal,0.3\nGraz,0.1\nLinz,0.2", [labeled]],
   ["firm,n\nShell,3\nTotal,5\nBP,4", []],
   ["word,meaning\npart,some\ntotal,all", []],
   ["year,kind,n\n2024,Men,1\n2024,Total,3", []],
-  ["kind,n\nMen,1\nTotal,3\nMen,2\nTotal,5", [inside]],
+  ["kind,n\nMen,1\nTotal,3\nMen,2\nTotal,5", []],
 ])("%j has the same warnings of totals in CSV and in a sheet", async (text, expected) => {
   expect(await warningsOf(text)).toEqual(expected);
   expect(await warningsOf(await csv(text).write.toBuffer("excel"))).toEqual(expected);

@@ -37,14 +37,16 @@ test("a comma inside numbers and sentences loses against another separator, with
 });
 
 test("a file that would be rejected is read with a warning, if its titles and notes leave no doubt", async () => {
-  const { rows, said } = await read("Sales\n\nshop,2023,2024\na,1,3\nb,2,5\n\nCounted by the office\n");
-  expect(rows).toEqual(["1|3|a", "2|5|b"]);
-  expect(said).toContain('only the table is read; to confirm that, pass skipRows: 2, until: "emptyRow"');
+  await using lenient = createContext();
+  const frame = lenient.read.csv(Buffer.from("Sales\n\nshop,2023,2024\na,1,3\nb,2,5\n\nCounted by the office\n"));
+  const { result, warnings } = await collectWarnings(() => frame.collect());
+  expect(result.map((row) => Object.values(row).join("|"))).toEqual(["1|3|a", "2|5|b"]);
+  expect(warnings.join()).toContain('only the table is read; to confirm that, pass skipRows: 2, until: "emptyRow"');
   await expect(read("shop,n\na,1\nb,2\nc")).rejects.toThrow("expected 2 fields, got 1");
 });
 
 test.each([
-  ["All shops,15", "skipLastRows: 1", { skipLastRows: 0 }],
+  ["Shops total,15", "skipLastRows: 1", { skipLastRows: 0 }],
   [",15", "skipLastRows: 1", { skipLastRows: 0 }],
   ["Source: own count,", "skipLastRows: 1", { skipLastRows: 0 }],
   [",", "skipEmptyRows: true", { skipEmptyRows: false }],
@@ -191,6 +193,14 @@ test("unescapedQuotes reads a value of 20 MB", async () => {
   expect(rows.map((row) => row.replace(long, "long"))).toEqual(["a|b", 'long|a "b" c', 'long "b" c|d']);
 });
 
-test("a sheet rejects a pattern that would swap the days and months of its own dates", () => {
-  expect(() => tutti.read.excel("a.xlsx", { dateFormat: "yyyy-dd-MM" })).toThrow("year-day");
+test.each(["yyyy-dd-MM", "yyyy'-'dd'-'MM", "[yyyy-dd-MM]", "yyyy-d-M HH:mm:ss", "%Y-%d-%m", "%Y-%-d-%m %H:%M:%S"])(
+  "a sheet rejects the pattern %s, which would swap the days and months of its own dates",
+  (pattern) => {
+    for (const name of ["dateFormat", "timestampFormat"])
+      expect(() => tutti.read.excel("a.xlsx", { [name]: pattern })).toThrow("year-day");
+  },
+);
+
+test.each(["yyyy-MM-dd", "yyyy/dd/MM", "yyyy-dd-MMM", "%Y-%m-%d"])("a sheet accepts the pattern %s", (dateFormat) => {
+  expect(() => tutti.read.excel("a.xlsx", { dateFormat })).not.toThrow();
 });

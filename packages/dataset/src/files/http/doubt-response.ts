@@ -1,0 +1,43 @@
+// Warns of a response that may not be the file that the program has asked for.
+import type { IncomingHttpHeaders } from "node:http";
+import { warnOnce } from "@tutti/stdx";
+import { hideSecrets } from "../../base/hide-secrets.ts";
+import type { FileReader } from "../file-access.ts";
+import { codingsOf } from "./content-coding.ts";
+
+/** Number of bytes in which the start of a page is looked for. */
+const headBytes = 1024;
+const pageStart = /^\s*(?:<\?xml[^>]*>\s*)?(?:<!--[^]*?-->\s*)?<(?:!doctype\s+html|html|head|body)[\s>]/i;
+
+function hasEnding(url: string, endings: RegExp): boolean {
+  return endings.test(new URL(url).pathname);
+}
+
+/** True if only the end of the connection ends a body, and neither a coding nor the format of the file would show a cut. */
+export function mayBeCut(url: string, headers: IncomingHttpHeaders): boolean {
+  const isDelimited = headers["content-length"] !== undefined || /chunked/i.test(headers["transfer-encoding"] ?? "");
+  return !isDelimited && codingsOf(headers).length === 0 && !hasEnding(url, /\.(?:gz|zst|parquet|xlsx)$/);
+}
+
+export function warnOfCut(url: string): void {
+  warn(url, "the server has sent neither a size nor chunks, so a response that broke off would look complete");
+}
+
+/** Warns if a file starts as an HTML page does, although its name is not that of a page. Closes the reader. */
+export async function warnOfPage(url: string, reader: FileReader): Promise<void> {
+  let head: Buffer;
+  try {
+    head = await reader.read(0, headBytes);
+  } finally {
+    await reader.close();
+  }
+  if (pageStart.test(head.toString()) && !hasEnding(url, /\.x?html?$/i))
+    warn(
+      url,
+      "the server has sent an HTML page, such as that of a login or an error, which is read in place of the file",
+    );
+}
+
+function warn(url: string, what: string): void {
+  warnOnce("TUTTI_UNCLEAR_RESPONSE", hideSecrets(`${url}: ${what}`));
+}

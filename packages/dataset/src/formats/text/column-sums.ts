@@ -1,0 +1,23 @@
+// Compares the last value of a column with the sum of the values above it.
+
+type Texts = readonly (string | undefined)[];
+
+/** Returns the sum of the values above the last one, divided by the last one. NaN: fewer than two of them are numbers other than 0. */
+export function shareOfParts(column: Texts): number {
+  const decimal = column.some((text) => /\d,\d\d?\D*$/.test(text ?? "")) ? "," : ".";
+  const parts = column.slice(0, -1).map((text) => amountOf(text, decimal));
+  if (parts.filter((part) => part !== 0).length < 2) return Number.NaN;
+  return parts.reduce((a, b) => a + b) / amountOf(column.at(-1), decimal);
+}
+
+/** True if the last value is the sum of the others. `isRounded`: it may be off by a thousandth, as in a table that rounds each number. */
+export function endsWithSum(column: Texts, isRounded: boolean): boolean {
+  return Math.abs(shareOfParts(column) - 1) < (isRounded ? 1e-3 : 1e-9);
+}
+
+/** Returns the number in a string with any symbols. 0: it has none. */
+function amountOf(text: string | undefined, decimal: string): number {
+  if (decimal === "." && Number.isFinite(Number(text))) return Number(text);
+  const number = Number(text?.replaceAll(decimal === "," ? /[^\d,-]/g : /[^\d.-]/g, "").replace(",", ".")) || 0;
+  return text?.includes("(") === true ? -number : number;
+}
