@@ -28,7 +28,7 @@ export interface BatchOrigin {
   readonly wantsAllCopies?: boolean;
 }
 
-const futureMsMaxDefault = Number(effectiveRows["message.timestamp.after.max.ms"].standard);
+export const futureMsMaxDefault: number = Number(effectiveRows["message.timestamp.after.max.ms"].standard);
 
 /**
  * Checks a produced batch as Kafka does, and throws if the topic does not accept it. Returns the batch to store: with the right

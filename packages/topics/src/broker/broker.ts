@@ -207,6 +207,7 @@ export class Broker {
         throw errorAt(partition.name, TopicsError.from(thrown, "invalid-record"));
       }
       const header = readHeader(batch);
+      this.table.checkTimestamp(partition, header.timestampMsMax, nowMs);
       const copyCount = origin.wantsAllCopies === true ? partition.settings.copyCountMin : 1;
       const { state } = partition.log;
       if (!header.isTransactional) {

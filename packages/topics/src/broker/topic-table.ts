@@ -4,6 +4,7 @@ import type { TopicPartition } from "../core/transaction.ts";
 import { PartitionLog } from "../log/partition-log.ts";
 import type { LogStore, StoreSpace } from "../ports/log-files.ts";
 import { AclTable } from "./acl-table.ts";
+import { futureMsMaxDefault } from "./accept-batch.ts";
 import { cleanPartition } from "./clean-partition.ts";
 import { Partition } from "./partition.ts";
 import type { StoredTopic, Topic } from "./topic.ts";
@@ -38,6 +39,8 @@ export class TopicTable {
   #cleaning: Promise<void> | undefined;
   /** Partitions whose last cleaning failed, so that a lasting failure is reported once. */
   readonly #uncleaned = new WeakSet<Partition>();
+  /** Partitions for which a record from the future was reported. */
+  readonly #blocked = new WeakSet<Partition>();
   readonly #listeners = new Set<() => void>();
   #isClosed = false;
 
@@ -172,12 +175,24 @@ export class TopicTable {
     return this.#cleaning;
   }
 
+  /** Warns once for each partition if it has a record whose time is so far ahead that it blocks retention. */
+  checkTimestamp(partition: Partition, timestampMs: number, nowMs: number): void {
+    const { isDeleted, retentionMs } = partition.settings;
+    if (timestampMs <= nowMs + futureMsMaxDefault || !isDeleted || retentionMs < 0 || this.#blocked.has(partition))
+      return;
+    this.#blocked.add(partition);
+    this.#options.warn(
+      `${partition.name} has a record with the timestamp ${new Date(timestampMs).toJSON() ?? timestampMs}, so retention.ms deletes neither it nor later records before that time; only retention.bytes still limits the partition. To reject such records, set message.timestamp.after.max.ms`,
+    );
+  }
+
   async #cleanAll(nowMs: number): Promise<void> {
     for (const partition of this.partitions()) {
       if (partition.isDeleted || this.#isClosed) continue;
       try {
         await cleanPartition(partition, nowMs, { space: this.space, isHeld: () => this.backups.size > 0 });
         this.#uncleaned.delete(partition);
+        this.checkTimestamp(partition, partition.log.timestampMsMax, nowMs);
       } catch (thrown) {
         // The other partitions must still be cleaned. The next run tries this one again.
         if (this.#uncleaned.has(partition) || partition.isDeleted) continue;

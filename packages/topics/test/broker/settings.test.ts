@@ -35,6 +35,19 @@ test.each([
   expect([readHeader(bytes).compression, await valuesOf(topic)]).toEqual([compression, ["a", "b"]]);
 });
 
+test("a record from the future causes one warning if it blocks retention", async () => {
+  const warnings: string[] = [];
+  await using topics = await openTopics({ onWarning: (message) => void warnings.push(message) });
+  const record = { value: "v", timestampMs: Date.UTC(2199, 0) };
+  await (await topics.openTopic("endless", { settings: { "retention.ms": -1 } })).send(record);
+  const topic = await topics.openTopic("weekly", { settings: { "retention.ms": 604_800_000 } });
+  for (const one of [record, record]) await topic.send(one);
+  expect(warnings).toEqual([expect.stringMatching(/weekly-0 .* 2199-01-01.*retention.ms/)]);
+  await topics.alterTopic("endless", { settings: { "retention.ms": 1 } });
+  await brokerOf(topics).clean();
+  expect(warnings.slice(1)).toEqual([expect.stringContaining("endless-0")]);
+});
+
 test("timestamps beyond the topic's limits are rejected, and the default limit applies only to Kafka's clients", async () => {
   await using topics = await openTopics();
   const tomorrowMs = Date.now() + 86_400_000;
