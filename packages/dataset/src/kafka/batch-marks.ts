@@ -21,10 +21,22 @@ export async function lastMarked(
 ): Promise<number> {
   const reader = await log.openReader();
   try {
-    return await findMark(reader, topic, key, onOther);
+    return await findMark(reader, topic, key, { end: "written", firstCount: firstLook, onOther });
   } finally {
     await reader.close();
   }
+}
+
+/** Returns the last batch with a mark that readers can see now. Unlike `lastMarked`, it waits for no transaction, so it may be too low. */
+export function lastVisible(reader: RecordReader, topic: string, key: string): Promise<number> {
+  return findMark(reader, topic, key, { end: "latest", firstCount: growth });
+}
+
+interface MarkSearch {
+  readonly end: "written" | "latest";
+  /** The number of records that the first look reads. */
+  readonly firstCount: number;
+  readonly onOther?: ((key: string) => void) | undefined;
 }
 
 /** Searches from the end, because the mark of a query that has just stopped is near it. */
@@ -32,12 +44,12 @@ async function findMark(
   reader: RecordReader,
   topic: string,
   key: string,
-  onOther?: (key: string) => void,
+  { end, firstCount, onOther }: MarkSearch,
 ): Promise<number> {
   const [first = 0] = await reader.offsets(topic, "earliest");
-  // A transaction of another query can hide later marks from readers until it ends. Reading up to here waits for that.
-  let [to = 0] = await reader.offsets(topic, "written");
-  for (let count = firstLook; to > first; count *= growth) {
+  // A transaction of another query can hide later marks from readers until it ends. Reading up to `written` waits for that.
+  let [to = 0] = await reader.offsets(topic, end);
+  for (let count = firstCount; to > first; count *= growth) {
     const from = Math.max(first, to - count);
     let found: number | undefined;
     for await (const records of reader.read([{ topic, partition: 0, from, to }])) {

@@ -14,6 +14,12 @@ export function topicsOf(offset: KafkaOffset): readonly string[] {
   return Object.keys(offset).filter((name) => !name.startsWith("/"));
 }
 
+/** Returns an offset with only the topics that meet a test. */
+export function withTopics(offset: KafkaOffset, test: (topic: string) => boolean): KafkaOffset {
+  const entries = Object.entries(offset).filter(([name]) => name.startsWith("/") || test(name));
+  return Object.fromEntries(entries) as KafkaOffset;
+}
+
 export function rangesOf(offset: KafkaOffset): readonly RecordRange[] {
   return topicsOf(offset).flatMap((topic) =>
     (offset[topic] ?? []).map(([from, to], partition) => ({ topic, partition, from, to })),

@@ -4,13 +4,14 @@ import { DatasetError } from "../base/dataset-error.ts";
 import type { AnyFrame } from "../frame/columns/column-types.ts";
 import { perQuery } from "../streaming/per-query.ts";
 import type { SinkQuery } from "../frame/streams/stream-sink.ts";
-import { lastMarked, markOf } from "./batch-marks.ts";
+import { lastMarked, lastVisible, markOf } from "./batch-marks.ts";
 import { writerOptionsIn } from "./compression.ts";
 import type { KafkaOptions } from "./kafka-options.ts";
 import { openLog } from "./open-log.ts";
 import { targetIn, type RecordTarget } from "./record-of-row.ts";
+import { outageMsMin } from "./restore-check.ts";
 import { defaultBatchTopic } from "./topic-choice.ts";
-import type { RecordWriter, RecordWriterOptions, TopicLog } from "./topic-log.ts";
+import type { RecordReader, RecordWriter, RecordWriterOptions, TopicLog } from "./topic-log.ts";
 import { addRows } from "./add-rows.ts";
 import { checkSinkOptions } from "./check-kafka-options.ts";
 
@@ -70,12 +71,29 @@ export function topicSink(log: TopicLog, { batchTopic = defaultBatchTopic, ...op
   let last = -1;
   let report: SinkQuery["reportLastBatch"];
   const output = topic === undefined ? log.name : `topic ${topic}`;
+  let reader: RecordReader | undefined;
+  let topicId: string | undefined;
+  let writtenAtMs = 0;
+  let comparedAtMs = 0;
+  /** Reports restored servers and a recreated topic. A busy stream must not pay for that in each batch, and a restore needs a pause. */
+  const checkOutput = async (): Promise<void> => {
+    if (reader === undefined || performance.now() - comparedAtMs < outageMsMin) return;
+    const hasPaused = last !== -1 && performance.now() - writtenAtMs >= outageMsMin;
+    if (hasPaused && (await lastVisible(reader, batchTopic, owner)) < last)
+      report?.((last = await lastMarked(log, batchTopic, owner)), output);
+    const id = topic === undefined ? undefined : await reader.topicId(topic);
+    if (id !== undefined && id !== (topicId ?? id)) report?.(-1, output);
+    topicId = id ?? topicId;
+    comparedAtMs = performance.now();
+  };
   return {
     ...(topic !== undefined && { location: `${log.name}/${topic}` }),
     async open(queryId, query) {
       owner = `${queryId} ${topic ?? ""}`;
       await log.ensureCompacted(batchTopic);
       writer = await log.openWriter(`tutti-${queryId}`, how);
+      reader = await log.openReader();
+      topicId = topic === undefined ? undefined : await reader.topicId(topic);
       let hasOther = false;
       last = await lastMarked(log, batchTopic, owner, (key) => void (hasOther ||= key.endsWith(` ${topic ?? ""}`)));
       report = query?.reportLastBatch;
@@ -87,6 +105,8 @@ export function topicSink(log: TopicLog, { batchTopic = defaultBatchTopic, ...op
       while (batch > last) {
         try {
           if (writer === undefined) throw new TypeError("the sink is not open");
+          await checkOutput();
+          writtenAtMs = performance.now();
           await writer.transact(async (add) => {
             await addRows(add, rows, target, {
               caller: "kafkaSink",
@@ -101,12 +121,14 @@ export function topicSink(log: TopicLog, { batchTopic = defaultBatchTopic, ...op
           // The transaction may have been committed although its answer was lost.
           await writer?.reset();
           last = await lastMarked(log, batchTopic, owner);
+          report?.(last, output);
+          comparedAtMs = 0;
         }
       }
       report?.(last, output);
     },
     async close() {
-      await writer?.close();
+      await Promise.all([writer?.close(), reader?.close()]);
     },
   };
 }

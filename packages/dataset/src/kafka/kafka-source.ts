@@ -1,6 +1,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { kinds, warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
+import { extendMessage } from "../base/extend-message.ts";
 import type { Struct } from "../frame/columns/schema.ts";
 import { shorten } from "../base/shorten.ts";
 import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
@@ -8,7 +9,8 @@ import type { SourceBatch, StreamSource } from "../frame/streams/stream-source.t
 import { perQuery } from "../streaming/per-query.ts";
 import { GroupCommits } from "./group-commits.ts";
 import type { Fingerprint } from "./fingerprints.ts";
-import { offsetOf, positionIn, rangesOf, topicsOf, type KafkaOffset } from "./kafka-offset.ts";
+import { forgetLeftTopics } from "./left-topics.ts";
+import { offsetOf, positionIn, rangesOf, topicsOf, withTopics, type KafkaOffset } from "./kafka-offset.ts";
 import type { KafkaOptions } from "./kafka-options.ts";
 import { openLog } from "./open-log.ts";
 import { recordRows, type RecordFormat, type RecordReading, type RecordShape } from "./record-format.ts";
@@ -37,7 +39,7 @@ export interface KafkaSourceOptions<K = "text", V = "text"> extends KafkaOptions
   readonly bytesPerBatch?: number;
   /**
    * Decides about records that were deleted before the query has read them, and about topics that were recreated or restored: `fail` ends the query with
-   * `not-found`, `skip` continues with the first record that exists. With `skip`, a running query waits for a deleted topic, with a warning.
+   * `not-found`, `skip` continues with the first record that exists. With `skip`, a query waits for a deleted topic that it has read, with a warning.
    * Default: `fail`. Spark: `failOnDataLoss`.
    */
   readonly deletedRecords?: "fail" | "skip";
@@ -149,12 +151,18 @@ function sourceOfQuery({
   let starts: ReadonlyMap<string, TopicPosition> | undefined;
   let frozen: ReadonlyMap<string, TopicPosition> | undefined;
   let ends: ReadonlyMap<string, TopicPosition> | undefined;
-  /** True if an error is about a topic that was deleted while the query runs, and the query continues. */
-  const isSkipped = (thrown: unknown): boolean =>
+  /** The last offset of an earlier run. */
+  let stored: KafkaOffset | undefined;
+  /** True if an error is about a topic that the query has known before its deletion, and the query continues. */
+  const isSkipped = (thrown: unknown, name?: string): boolean =>
     skipsDeleted &&
-    (ends !== undefined || topics.isPattern) &&
+    (ends !== undefined || topics.isPattern || topicsOf(stored ?? {}).includes(name ?? "")) &&
     thrown instanceof DatasetError &&
     thrown.code === "not-found";
+  const withSkipRemedy = (thrown: unknown, name: string): unknown =>
+    thrown instanceof DatasetError && thrown.code === "not-found" && topicsOf(stored ?? {}).includes(name)
+      ? extendMessage(thrown, 'to continue without it, pass deletedRecords: "skip"')
+      : thrown;
   /** Returns a position in each topic. A skipped topic has no partitions, and keeps its id in `after`. */
   const positions = async (find: FindOffsets, after?: KafkaOffset): Promise<ReadonlyMap<string, TopicPosition>> => {
     const source = await opened();
@@ -162,7 +170,8 @@ function sourceOfQuery({
       try {
         return [name, { offsets: await find(source, name), id: await source.topicId(name) }];
       } catch (thrown) {
-        if (after === undefined || !isSkipped(thrown)) throw thrown;
+        if (after === undefined) throw thrown;
+        if (!isSkipped(thrown, name)) throw withSkipRemedy(thrown, name);
         warnOnce("TUTTI_OPERATION", `topic ${name} was deleted; the query waits until it is recreated`);
         return [name, { offsets: [], id: positionIn(after, name).id }];
       }
@@ -180,14 +189,18 @@ function sourceOfQuery({
 
   /** Reads a batch that an earlier run has started. */
   const readAgain = async (upTo: KafkaOffset): Promise<readonly StoredRecord[]> => {
-    const now = await findEnds();
+    // The batch may have records of a topic that has left the list since.
+    const isNeeded = (name: string): boolean =>
+      topics.includes(name) || rangesOf(upTo).some(({ topic, from, to }) => topic === name && from < to);
+    const now = await positions((source, name) => source.offsets(name, "latest"), withTopics(upTo, isNeeded));
+    ends ??= frozen ?? now;
     const restored = new Map<string, readonly number[]>();
     for (const [name, { offsets, id }] of now)
       restored.set(
         name,
         await restores.find(name, positionIn(upTo, name), { reader: await opened(), ends: offsets, id, skipsDeleted }),
       );
-    const ranges = rangesOf(upTo).filter(({ topic, partition }) => {
+    const ranges = rangesOf(upTo).filter(({ topic, partition, from, to }) => {
       if (restored.get(topic)?.includes(partition) === true) return false;
       const recreated = recreationOf(
         topic,
@@ -195,14 +208,20 @@ function sourceOfQuery({
         { ends: [], id: now.get(topic)?.id },
       );
       if (recreated !== undefined && !skipsDeleted) throw recreated;
-      return recreated === undefined && (now.has(topic) || !skipsDeleted);
+      const exists = (now.get(topic)?.offsets.length ?? 0) > 0;
+      if (!exists && from < to)
+        warnOnce(
+          "TUTTI_DROPPED_DATA",
+          `topic ${topic} was deleted before an interrupted batch had written its records`,
+        );
+      return recreated === undefined && exists;
     });
     const chunks: (readonly StoredRecord[])[] = [];
     for await (const records of (await opened()).read(ranges)) chunks.push(records);
     return chunks.flat();
   };
-  const nextBatch = async (after: KafkaOffset | undefined): Promise<KafkaOffset | undefined> => {
-    checkTopics(after, topics);
+  const nextBatch = async (last: KafkaOffset | undefined): Promise<KafkaOffset | undefined> => {
+    const after = last && (await forgetLeftTopics(last, topics, await opened()));
     if (after === undefined) starts ??= await positions(startOf);
     const found = [...(await findEnds(after))];
     const lost = topicsOf(after ?? {}).find((name) => ends?.has(name) !== true);
@@ -217,9 +236,9 @@ function sourceOfQuery({
     const newsOf = async ([name, { offsets, id }]: (typeof found)[number]): Promise<readonly RecordRange[]> => {
       const known = (after === undefined ? starts?.get(name) : positionIn(after, name)) ?? { offsets: [], id };
       // The start can be after the end, which was looked up earlier.
-      const last =
+      const upTo =
         after === undefined ? offsets.map((end, index) => Math.max(end, known.offsets[index] ?? 0)) : offsets;
-      const look = { reader: source, ends: last, id, skipsDeleted };
+      const look = { reader: source, ends: upTo, id, skipsDeleted };
       const restored = await restores.find(name, known, look);
       isRestored ||= restored.length > 0;
       const ranges = await newRanges(name, known, look, restored);
@@ -230,7 +249,7 @@ function sourceOfQuery({
     };
     const news = (await Promise.all(found.map(newsOf))).flat();
     // The first offset is stored even without records, so that the start does not move.
-    if (countOf(news) === 0 && after !== undefined && !isRestored) return undefined;
+    if (countOf(news) === 0 && after !== undefined && after === last && !isRestored) return undefined;
     const batch = await cutter.fetch(source, news);
     fetched = {
       offset: await offsetOf(source, batch, new Map(found), (name) => kept.get(name) ?? []),
@@ -242,7 +261,8 @@ function sourceOfQuery({
     isReplayable: true,
     location: topics.names.map((name) => `${log.name}/${name}`),
     prepare: async () => void (starts = await positions(startOf)),
-    async open(_records, outputs = []) {
+    async open(_records, outputs = [], lastOffset) {
+      stored = lastOffset;
       const own = outputs.find(
         (one) => one.startsWith(`${log.name}/`) && topics.includes(one.slice(log.name.length + 1)),
       );
@@ -257,7 +277,7 @@ function sourceOfQuery({
       after === undefined
         ? starts && (await topicLag.after((name) => starts?.get(name)))
         : await topicLag.after((name) => positionIn(after, name)),
-    forget: async (upTo) => commits?.add(rangesOf(upTo)),
+    forget: async (upTo) => commits?.add(rangesOf(withTopics(upTo, topics.includes))),
     // A topic can be deleted between the look at its ends and the read. The second look finds that.
     latest: (after) =>
       nextBatch(after).catch((thrown: unknown) => (isSkipped(thrown) ? nextBatch(after) : Promise.reject(thrown))),
@@ -290,18 +310,9 @@ function sourceOfQuery({
       );
       await Promise.race([pause, ...arrivals]);
     },
-    freeze: async () => void (frozen = await findEnds()),
+    freeze: async () => void (frozen = await findEnds(stored && withTopics(stored, topics.includes))),
     async close() {
       await Promise.all([reader?.close(), topicLag.close(), commits?.close()]);
     },
   };
-}
-
-function checkTopics(offset: KafkaOffset | undefined, topics: TopicChoice): void {
-  const other = topicsOf(offset ?? {}).find((name) => !topics.includes(name));
-  if (other === undefined) return;
-  throw new DatasetError(
-    "schema-mismatch",
-    `the checkpoint belongs to a query on topic ${other}; use another checkpoint directory for ${topics.text}`,
-  );
 }

@@ -5,7 +5,7 @@ import { changedPartitions } from "./fingerprints.ts";
 import type { TopicLook, TopicPosition } from "./topic-ranges.ts";
 
 /** Servers cannot be stopped, restored and started within this time. */
-const outageMsMin = 250;
+export const outageMsMin = 250;
 
 /** Finds the partitions that have lost records which a query has read. It compares records at the start, and after each pause. */
 export class RestoreCheck {

@@ -16,7 +16,8 @@ export type ResolvedShape =
       readonly isDistinct: boolean;
       readonly filter?: Resolved;
     }
-  | { readonly kind: "cast"; readonly input: Resolved; readonly isTry: boolean }
+  /** `declaredColumn`: the cast is to the declared type of this column, and warns if it cuts a value. */
+  | { readonly kind: "cast"; readonly input: Resolved; readonly isTry: boolean; readonly declaredColumn?: string }
   | { readonly kind: "case"; readonly branches: readonly ResolvedBranch[]; readonly otherwise?: Resolved }
   | {
       readonly kind: "window";

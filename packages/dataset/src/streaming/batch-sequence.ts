@@ -1,8 +1,11 @@
 import { setImmediate } from "node:timers/promises";
 import type { BatchLog, BatchStart } from "./checkpoint/batch-log.ts";
+import { resetLimitOf, withoutWatermarksAbove } from "./future-watermarks.ts";
 import type { QueryStop } from "./query-stop.ts";
 import { hasMoved, type QuerySource } from "./read-source.ts";
 import type { BatchRunner } from "./run-batch.ts";
+import { OutputBatches } from "./sinks/output-batches.ts";
+import type { StreamSink } from "../frame/streams/stream-sink.ts";
 import type { StreamProgress } from "../frame/streams/stream-progress.ts";
 import type { StreamOptions } from "../frame/streams/stream-query.ts";
 import type { PhaseClock } from "../frame/streams/stream-status.ts";
@@ -12,6 +15,8 @@ export interface SequenceParts {
   readonly log: BatchLog;
   readonly runner: BatchRunner;
   readonly sources: readonly QuerySource[];
+  /** The sinks, by the id under which each knows the query. */
+  readonly sinks: ReadonlyMap<string, StreamSink>;
   /** Called when a batch has come this far. Tests end the process there. */
   readonly reached?: ((point: BatchPoint, batch: number) => void) | undefined;
 }
@@ -39,15 +44,15 @@ export class BatchSequence {
   isBehind = false;
   /** See `BatchStart`. */
   skippedCount: number;
-  /** See `OpenSinks`. */
-  outputBatches: readonly number[] = [];
-  /** See `OpenSinks`. A batch is then due without new rows. */
-  lacksResult = false;
+  readonly outputs: OutputBatches;
+  /** True until this run has compared the stored watermarks with the clock. */
+  #isFirstLook = true;
 
   constructor(parts: SequenceParts, controls: SequenceControls) {
     this.#parts = parts;
     this.#controls = controls;
     this.skippedCount = parts.log.started(parts.log.startedBatch)?.skippedCount ?? 0;
+    this.outputs = new OutputBatches(parts.sinks.size, parts.log.end, parts.runner.rewrite);
     this.#clock = new WatermarkClock(controls.options);
   }
 
@@ -91,13 +96,13 @@ export class BatchSequence {
     }
     const loggedMs = performance.now();
     phases.enter("reading");
-    const result = await runner.run({ number, start, previous, previousEnd: log.end, stop, enter: phases.enter });
+    const previousEnd = withoutWatermarksAbove(log.end, start.resetAboveMs);
+    const result = await runner.run({ number, start, previous, previousEnd, stop, enter: phases.enter });
     const { end, sources, lateRows, phasesMs } = result;
     const storedMs = performance.now();
     reached?.("stored", number);
     stop.signal.throwIfAborted();
-    await log.finish(number, { ...end, outputBatches: [...this.outputBatches] });
-    this.lacksResult = false;
+    await log.finish(number, { ...end, ...this.outputs.endBatch(start.hasWholeState === true) });
     reached?.("finished", number);
     await this.forgetFinished(previous);
     this.#clock.addBatch(result.hasTimes, start.timestampMs);
@@ -128,7 +133,9 @@ export class BatchSequence {
   /** Returns the input of the next batch; undefined: there are no new rows, and no window to close. */
   async #nextStart(kind: BatchKind, previous: BatchStart | undefined): Promise<BatchStart | undefined> {
     const { log, sources } = this.#parts;
-    const { end } = log;
+    const resetAboveMs = this.#isFirstLook ? resetLimitOf(log, this.#controls.options) : undefined;
+    this.#isFirstLook = false;
+    const end = withoutWatermarksAbove(log.end, resetAboveMs);
     const latest = await Promise.all(
       sources.map(async ({ source }, index) => {
         // The first offset stores the start that a source has prepared.
@@ -141,7 +148,8 @@ export class BatchSequence {
     const hasRows = latest.some((offset) => offset !== undefined);
     if (kind === "drain" && !hasRows) return undefined;
     const offsets = latest.map((offset, index) => offset ?? previous?.offsets[index] ?? null);
-    const lateMs = previous?.watermarkMs;
+    const closedMs = previous?.watermarkMs;
+    const lateMs = closedMs !== undefined && closedMs > (resetAboveMs ?? Infinity) ? undefined : closedMs;
     const isDue = hasRows || this.wakeAtMs !== Infinity || this.#controls.options.closeWindows?.idleMs === undefined;
     const nextMs = kind === "last" ? endOfTimeMs : end && this.#clock.next(end, hasRows || !isDue);
     // A changed query can have other watermarks, but closed windows must stay closed.
@@ -150,7 +158,16 @@ export class BatchSequence {
     const isWoken = end?.wakeAtMs !== undefined && end.wakeAtMs <= Date.now();
     // A batch converts the state of an earlier version.
     const changesState = hasState && (watermarkMs !== lateMs || end.layouts === undefined);
-    if (!hasRows && !changesState && !isWoken && !this.lacksResult) return undefined;
-    return { timestampMs: Date.now(), watermarkMs, lateMs, offsets, skippedCount: this.skippedCount || undefined };
+    const { lacksResult } = this.outputs;
+    if (!hasRows && !changesState && !isWoken && !lacksResult && resetAboveMs === undefined) return undefined;
+    return {
+      timestampMs: Date.now(),
+      watermarkMs,
+      lateMs,
+      offsets,
+      skippedCount: this.skippedCount || undefined,
+      hasWholeState: lacksResult || undefined,
+      resetAboveMs,
+    };
   }
 }

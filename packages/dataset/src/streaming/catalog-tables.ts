@@ -8,7 +8,7 @@ import { planOf } from "../frame/frame-plan.ts";
 import { rowsInMemory } from "../values/rows-in-memory.ts";
 import type { FrameSession } from "../frame/session/frame-session.ts";
 import type { TableStreamTarget } from "../frame/streams/stream-target.ts";
-import type { Schema } from "../plan/data-type.ts";
+import type { Field, Schema } from "../plan/data-type.ts";
 import { partsOfName } from "../plan/parse/parse-name.ts";
 import type { PlanNode } from "../plan/plan-node.ts";
 import { assignColumns } from "../plan/sql/assign-columns.ts";
@@ -34,11 +34,15 @@ import type { OutputMode, SinkQuery, StreamSink } from "../frame/streams/stream-
 import type { StreamSource } from "../frame/streams/stream-source.ts";
 
 /** Returns the plan of the rows that a table has and gets. As in Spark, a table of files is read as a stream of its directory. */
-export async function planOfTableStream(session: FrameSession, name: string, scope: QueryScope): Promise<PlanNode> {
+export async function planOfTableStream(
+  session: FrameSession,
+  name: string,
+  { scope, declared }: { readonly scope: QueryScope; readonly declared: Schema | undefined },
+): Promise<PlanNode> {
   const frames = session.host.frames();
   const { schema } = await session.analyze(planOf("table", frames.table(name)), scope);
-  const leafOf = (source: StreamSource, key: string): PlanNode =>
-    streamPlan(session, { source, name: `the table ${key}`, schema });
+  const leafOf = (source: StreamSource, key: string, columns: Schema = schema): PlanNode =>
+    streamPlan(session, { source, name: `the table ${key}`, schema: columns });
   if (session.host.isOnSpark === true) {
     const source = new RowQueue().source();
     sourceDescriptions.set(source, { kind: "table", name });
@@ -48,9 +52,14 @@ export async function planOfTableStream(session: FrameSession, name: string, sco
     const { key, table } = await findTarget(job, partsOfName(name));
     if (isDelta(table)) {
       const delta = await openDelta(job.warehouse, table);
+      const isDeclared = ({ name: column }: Field): boolean =>
+        declared?.some((one) => isSameName(one.name, column)) === true;
+      // Changes of the other columns do not concern the stream.
+      const columns = schema.some(isDeclared) ? schema.filter(isDeclared) : schema;
       return leafOf(
-        perQuery(() => tableStreamSource(delta, frames)),
+        perQuery(() => tableStreamSource(delta, frames, columns)),
         key,
+        columns,
       );
     }
     if (
@@ -158,9 +167,9 @@ async function fileTableSink(session: FrameSession, target: Target, mode: Output
       if (mode === "append" && (await rows.isEmpty())) return;
       const base: TableChange["base"] = async (catalog) => {
         const table = await currentTable(catalog, target);
-        return (table.batches?.[queryId] ?? -1) >= batch
-          ? undefined
-          : { ...table, batches: { ...table.batches, [queryId]: batch } };
+        const last = table.batches?.[queryId] ?? -1;
+        report?.(last, target.key);
+        return last >= batch ? undefined : { ...table, batches: { ...table.batches, [queryId]: batch } };
       };
       await withJob(session, QueryScope.ofCaller(signal), async (job) => {
         const plan = assignColumns(

@@ -9,9 +9,10 @@ import type { Attachment } from "../plan/plan-node.ts";
 import type { ResolvedPlan } from "../plan/resolved-plan.ts";
 import { someExpression } from "../plan/walk-expression.ts";
 import { expressionsOf } from "../plan/walk-plan.ts";
-import { BadRecords, deadLetterColumns } from "./bad-records.ts";
+import { BadRecords, deadLetterColumns, writeDeadLetters } from "./bad-records.ts";
 import { BatchPlans } from "./batch-plans.ts";
 import type { BatchEnd, BatchLog, BatchStart } from "./checkpoint/batch-log.ts";
+import { warnOfFuture } from "./future-watermarks.ts";
 import { memoryRowsMax, leafOf } from "./known-rows.ts";
 import { measure, type Measure } from "./measure.ts";
 import type { QueryStop } from "./query-stop.ts";
@@ -21,6 +22,7 @@ import { isUpTo } from "./state/event-time.ts";
 import type { GroupUpdate, GroupUpdateInput } from "./state/group-step.ts";
 import { planBatch, type BatchPlan } from "./state/plan-batch.ts";
 import { callOf, filtered, literalFalse } from "./state/plan-parts.ts";
+import { type Rewrite, rewriteOf } from "./state/rewrite-of.ts";
 import { type StateStep, stateStepsOf } from "./state/state-steps.ts";
 import { StateStore } from "./state/state-store.ts";
 import type { StateLimits } from "./state/step-state.ts";
@@ -81,7 +83,10 @@ export class BatchRunner {
   readonly #plans: BatchPlans;
   readonly #states: StateStore;
   readonly steps: ReadonlyMap<string, StateStep>;
+  readonly rewrite: Rewrite;
   #namesFiles = false;
+  /** False if the program has set its own limit, or has got the warning. */
+  #warnsOfFuture: boolean;
 
   /** The offsets that the last batch has reported. */
   readonly #shownOffsets: unknown[] = [];
@@ -91,6 +96,8 @@ export class BatchRunner {
     this.#parts = parts;
     this.#plans = new BatchPlans(session, engine);
     this.steps = stateStepsOf(plan, { mode: options.mode ?? "append", timeZone: session.host.timeZone });
+    this.rewrite = rewriteOf(plan, options.mode ?? "append", this.steps);
+    this.#warnsOfFuture = options.eventTimeAheadMsMax === undefined;
     this.#states = new StateStore({ plans: this.#plans, steps: this.steps, checkpoint: options.checkpoint, limits });
     walkStream(plan, (node) => {
       this.#namesFiles ||= expressionsOf(node).some((expression) =>
@@ -155,14 +162,20 @@ export class BatchRunner {
     const rejected = [...news.values()].flatMap(({ bad }) => bad.deadLetters);
     for (const signal of [stop.signal, failedByWarning]) signal.throwIfAborted();
     if (deadLetters !== undefined && rejected.length > 0)
-      await write(deadLetters, plans.inMemory(rejected, deadLetterColumns.schema));
+      await writeDeadLetters(rejected, (letters) =>
+        write(deadLetters, plans.inMemory(letters, deadLetterColumns.schema)),
+      );
     const rows = new Map(Array.from(news, ([{ attachment }, one]) => [attachment, one.rows]));
     enter("computing");
     await this.#states.load();
+    const closedMs = previous?.watermarkMs ?? -Infinity;
+    if (closedMs > (start.resetAboveMs ?? Infinity)) await this.#reopen(closedMs);
     const planned = this.#plan(rows, batch);
     // Everything that reads the state runs before the state changes.
     const { output, changes } = await this.#computeRows(planned);
     const { counts, lateRows, wakeAtMs, seen } = await this.#measure(planned, [...news.values()], start);
+    const watermarks = nextWatermarks(seen, previousEnd);
+    if (this.#warnsOfFuture && warnOfFuture(watermarks, start.timestampMs)) this.#warnsOfFuture = false;
     for (const signal of [stop.signal, failedByWarning]) signal.throwIfAborted();
     const writing = write(sink, output).then(() => {
       enter("committing");
@@ -186,7 +199,7 @@ export class BatchRunner {
     });
     return {
       end: {
-        ...nextWatermarks(seen, previousEnd),
+        ...watermarks,
         state,
         layouts: this.#states.layouts,
         timeZone: this.#parts.session.host.timeZone,
@@ -203,6 +216,13 @@ export class BatchRunner {
 
   async close(): Promise<void> {
     await this.#plans.close();
+  }
+
+  /** Prepares the state for a batch that discards the watermark `closedMs`. */
+  async #reopen(closedMs: number): Promise<void> {
+    const { session, plan, options } = this.#parts;
+    const rules = { mode: options.mode ?? "append", timeZone: session.host.timeZone };
+    await this.#states.removeClosed(stateStepsOf(plan, rules, closedMs));
   }
 
   async #computeRows(planned: BatchPlan): Promise<{ output: ResolvedPlan; changes: readonly StateChange[] }> {
@@ -237,6 +257,7 @@ export class BatchRunner {
       closedMs: start.watermarkMs,
       timeZone: this.#parts.session.host.timeZone,
       mode: options.mode ?? "append",
+      hasWholeState: start.hasWholeState === true && this.rewrite !== "nothing",
       rowsOf: (attachment) => news.get(attachment),
       inputOf: (attachment) => {
         const found = plan.computed.get(attachment);

@@ -11,7 +11,7 @@ import { storePlaces } from "./checkpoint/source-places.ts";
 import { QueryStop } from "./query-stop.ts";
 import { openSinks } from "./sinks/open-sinks.ts";
 import { shownNameOf } from "./stream-leaves.ts";
-import type { SinkQuery, StreamSink } from "../frame/streams/stream-sink.ts";
+import type { SinkQuery } from "../frame/streams/stream-sink.ts";
 import { ProgressFeed, type StreamProgress } from "../frame/streams/stream-progress.ts";
 import type { StreamOptions, StreamQuery } from "../frame/streams/stream-query.ts";
 import { reportUnreceived } from "../base/unreceived-error.ts";
@@ -19,8 +19,6 @@ import { PhaseClock, lagReader, type StreamStatus } from "../frame/streams/strea
 
 export interface QueryParts extends SequenceParts {
   readonly id: string;
-  /** The sinks, by the id under which each knows the query. */
-  readonly sinks: ReadonlyMap<string, StreamSink>;
   /** The locations that the query writes to. */
   readonly outputs: readonly string[];
   readonly streams: ActiveStreams;
@@ -184,10 +182,7 @@ class RunningQuery {
       startedBatch: log.startedBatch + this.#batches.skippedCount,
       isReplayable: sources.every(({ source }) => source.isReplayable),
     };
-    const opened = await openSinks(sinks, { ...query, expectedBatches: log.end?.outputBatches ?? [] }, this.#options);
-    this.#batches.skippedCount += opened.skippedCount;
-    this.#batches.outputBatches = opened.outputBatches;
-    this.#batches.lacksResult = opened.lacksResult;
+    this.#batches.skippedCount += await openSinks(sinks, { ...query, outputs: this.#batches.outputs }, this.#options);
     for (const [index, { source, records }] of sources.entries())
       await source.open?.(records, outputs, log.started(log.startedBatch)?.offsets[index] ?? undefined);
     if (this.#options.checkpoint !== undefined) await storePlaces(this.#options.checkpoint, sources);

@@ -1,3 +1,4 @@
+import { warnOnce } from "@tutti/stdx";
 import { checkNumber, kinds } from "@tutti/stdx";
 import { routeWarnings } from "../base/context-warnings.ts";
 import { DatasetError, invalidArgument } from "../base/dataset-error.ts";
@@ -177,7 +178,8 @@ function planOfNamedTable(session: FrameSession, name: string, schema: Schema | 
   // This leaf shows that the plan is a stream before the table has been looked up.
   const mark = streamPlan(session, { source: new RowQueue().source(), name, schema: lines.schema });
   const input = deferredNode(
-    async (scope) => (await import("./catalog-tables.ts")).planOfTableStream(session, name, scope),
+    async (scope) =>
+      (await import("./catalog-tables.ts")).planOfTableStream(session, name, { scope, declared: schema }),
     [mark],
   );
   return schema === undefined ? input : session.node({ kind: "conform", input, schema });
@@ -231,7 +233,15 @@ function readerFor(session: FrameSession, schema: Schema | undefined): StreamRea
   const reader = {
     schema: (columns: Struct<unknown> | Schema) => readerFor(session, declaredColumns(columns)),
     activeQueries: () => session.streams.all,
-    table: (name: string) => createFrame(session, planOfNamedTable(session, name, schema)),
+    table(name: string, ...rest: readonly unknown[]) {
+      // `names.map(reader.table)` passes an index.
+      if (typeof rest[0] === "object")
+        warnOnce(
+          "TUTTI_IGNORED_OPTION",
+          "stream(…).table takes no options; for those of a Delta table, use schema(…).from(deltaTable(path, options))",
+        );
+      return createFrame(session, planOfNamedTable(session, name, schema));
+    },
     json: files("json"),
     csv: files("csv"),
     parquet: files("parquet"),
@@ -264,7 +274,7 @@ function readerFor(session: FrameSession, schema: Schema | undefined): StreamRea
     from(rows: AsyncIterable<object> | StreamSource | AnyTableSource) {
       if (isTable(rows))
         return frameOf(
-          perQuery(() => tableStreamSource(rows, session.host.frames())),
+          perQuery(() => tableStreamSource(rows, session.host.frames(), declared("from"))),
           `the table ${rows.name}`,
           declared("from"),
         );

@@ -5,6 +5,7 @@ import type { RowsInMemory } from "../../values/rows-in-memory.ts";
 import type { JsFunction } from "../../frame/session/js-functions.ts";
 import type { JsSignature } from "../../plan/functions/user-functions.ts";
 import { builtInsOf, createBuiltIn } from "../functions/built-in-functions.ts";
+import { changedDataFunction, changedDataId } from "../functions/changed-data.ts";
 import { scalarFunction } from "../functions/js-scalar.ts";
 import { createLocalRowsFunction } from "../values/local-rows.ts";
 
@@ -59,6 +60,8 @@ export class JsRegistry {
         // Most statements need not load the built-in functions.
         const builtIns = sql.includes("tutti_js_") ? builtInsOf(sql) : [];
         for (const name of builtIns) if (!this.#names.has(name)) this.#register(name, () => createBuiltIn(name));
+        if (!forwarders.has(changedDataId) && sql.includes(`"${changedDataId}"(`))
+          forwarders.set(changedDataId, this.#borrow(changedDataFunction()));
         // Ids are random, so no value of a user contains one.
         return [...forwarders].reduce((text, [id, { name }]) => text.replaceAll(`"${id}"(`, `${name}(`), sql);
       },

@@ -31,6 +31,7 @@ import type { Conjunct } from "./ordered-conjuncts.ts";
 import { bindingName, bindSharedParts } from "./shared-parts.ts";
 import { memoize } from "../../base/memoize.ts";
 import { sizeOf } from "../../plan/walk-expression.ts";
+import { warnOfCuts } from "./warn-of-cuts.ts";
 
 /** The SQL names that an expression can use: columns of the input, and of the queries around it. */
 export interface ExpressionScope {
@@ -69,13 +70,15 @@ function compileNode(expression: Resolved, scope: ExpressionScope): string {
     case "literal":
       return compileLiteral(expression.value, expression.type);
     case "cast": {
-      const { input, type, isTry } = expression;
-      const native = nativeDecimal(expression, scope);
+      const { input, type, isTry, declaredColumn: column } = expression;
+      const checked = (sql: string): string =>
+        column === undefined ? sql : warnOfCuts(sql, { from: input.type, to: type, column });
+      const native = column === undefined ? nativeDecimal(expression, scope) : undefined;
       if (native !== undefined) return native;
       if (input.kind === "literal" && input.value === null) return `CAST(NULL AS ${sqlType(type)})`;
       const constant = constantMoment(input, type);
       const subject = input.kind === "column" ? `column ${JSON.stringify(input.name)}` : undefined;
-      const cast = (sql: string): string => compileCast(sql, { from: input.type, to: type, isTry, subject });
+      const cast = (sql: string): string => compileCast(checked(sql), { from: input.type, to: type, isTry, subject });
       if (drawsAgain(input)) return withVariables(new Map([[0, compile(input)]]), cast(variableAt(0)));
       const sql = compileCastable(input, scope);
       if (costlyArgument("cast", [input]) === 0) return applyOnce(cast, sql);

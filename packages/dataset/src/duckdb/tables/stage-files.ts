@@ -14,7 +14,7 @@ import { sqlError, sqlName } from "../../plan/functions/sql-type.ts";
 import type { EngineConnection } from "../connection/engine-connection.ts";
 import { copyInOrder } from "../write/copy-in-order.ts";
 import { partitionKeysIn } from "../write/partition-keys.ts";
-import type { StoredColumn } from "./stored-columns.ts";
+import { isOmitted, type StoredColumn } from "./stored-columns.ts";
 
 /** The files that the tasks of a write add to a table. Plain data. */
 export interface FileStaging {
@@ -51,12 +51,15 @@ export async function stageFiles(
   const { directory, columns, stored, partitionBy, jobId, fileBytesMax = defaultFileBytesMax } = staging;
   await checkShared(directory);
   const keys = partitionBy.map((_, index) => `tutti_key_${index}`);
-  const items = columns.map((field, index) => {
+  const dataColumns = columns.filter(({ name }) => !partitionBy.includes(name));
+  const isInFiles = (field: Field): boolean => dataColumns.includes(field) && !isOmitted(field, dataColumns);
+  const items = columns.flatMap((field, index) => {
     const key = keys[partitionBy.indexOf(field.name)];
     const { sql, name } = stored[index] as StoredColumn;
-    return key === undefined ? `${sql} AS ${sqlName(name)}` : `${keySql(`c${index}`, field)} AS ${key}`;
+    if (key !== undefined) return [`${keySql(`c${index}`, field)} AS ${key}`];
+    return isInFiles(field) ? [`${sql} AS ${sqlName(name)}`] : [];
   });
-  const ids = columns.flatMap(({ name }, index) => (partitionBy.includes(name) ? [] : (stored[index]?.ids ?? [])));
+  const ids = columns.flatMap((field, index) => (isInFiles(field) ? (stored[index]?.ids ?? []) : []));
   const storedNameOf = (name: string): string => stored[columns.findIndex((one) => one.name === name)]?.name ?? name;
   const keyValues = columns.flatMap((field, index) =>
     partitionBy.includes(field.name) ? [keySql(`c${index}`, field)] : [],
@@ -89,8 +92,16 @@ export async function stageFiles(
         ...values.map((one) => formatPartitionName({ ...one, name: storedNameOf(one.name) })),
         `part-${jobId}-${randomUUID()}.snappy.parquet`,
       ].join("/");
-      await table.files.makeDirectory(path.dirname(joinPath(table.path, name)), { isSynced: false });
-      await copyFile(file, entryName(directory, name), { signal });
+      const folder = path.dirname(joinPath(table.path, name));
+      const place = async (): Promise<void> => {
+        await table.files.makeDirectory(folder, { isSynced: false });
+        await copyFile(file, entryName(directory, name), { signal });
+      };
+      await place().catch(async (thrown: unknown) => {
+        // A vacuum may have removed the empty folder in between.
+        if (isRemote(directory) || (await table.files.look(folder)) !== undefined) throw thrown;
+        await place();
+      });
       written.push({
         path: name,
         bytes: Number(bytes),

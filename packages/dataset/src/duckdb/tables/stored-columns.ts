@@ -1,6 +1,6 @@
 import type { FileScan } from "../../frame/tables/table-source.ts";
 import { mapParts } from "../../plan/codecs/map-parts.ts";
-import type { DataType, Schema } from "../../plan/data-type.ts";
+import { someType, type DataType, type Field, type Schema } from "../../plan/data-type.ts";
 import { sqlName, sqlText } from "../../plan/functions/sql-type.ts";
 
 /** A column or a nested field as a Parquet file stores it. */
@@ -10,6 +10,11 @@ export interface StoredColumn {
   readonly sql: string;
   /** The entry for the option `FIELD_IDS`. undefined: neither the field nor its parts have an id. */
   readonly ids: string | undefined;
+}
+
+/** True if files lack a column or a field, because its type has only NULL. Delta's protocol demands that. At least one must stay. */
+export function isOmitted({ type }: Field, all: Schema): boolean {
+  return type.kind === "null" && all.some((field) => field.type.kind !== "null");
 }
 
 /** Returns the stored forms of the columns `c0`, `c1` … */
@@ -27,11 +32,15 @@ export function storedColumns(columns: Schema, storedAs: FileScan["storedAs"]): 
       if (type.kind !== "struct")
         return mapParts(value, type, (sql, own, index) => part(sql, own, names[index] ?? "").sql);
       const fields = type.fields
-        .map((field, index) => part(`struct_extract_at(${value}, ${index + 1})`, field.type, field.name))
+        .flatMap((field, index) =>
+          isOmitted(field, type.fields)
+            ? []
+            : [part(`struct_extract_at(${value}, ${index + 1})`, field.type, field.name)],
+        )
         .map((field) => `${sqlName(field.name)} := ${field.sql}`);
       return `(CASE WHEN ${value} IS NOT NULL THEN struct_pack(${fields.join(", ")}) END)`;
     };
-    const sql = storedAs === undefined ? value : renamed();
+    const sql = storedAs === undefined && !someType(type, ({ kind }) => kind === "null") ? value : renamed();
     return { name, sql, ids: ids.length === 0 ? undefined : `${sqlText(name)}: {${ids.join(", ")}}` };
   };
   return columns.map(({ name, type }, index) => store(`c${index}`, type, [name]));

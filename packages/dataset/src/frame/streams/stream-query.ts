@@ -59,7 +59,8 @@ export interface StreamOptions {
   readonly closeWindows?: CloseWindows;
   /**
    * Event times that are more than this ahead of the clock do not advance the watermark, so that one wrong timestamp cannot make all
-   * later rows late. Default: no limit.
+   * later rows late. A start also discards stored watermarks beyond this limit. Default: no limit, but a watermark that is over a day
+   * ahead causes the warning `TUTTI_STREAM_GAP`.
    */
   readonly eventTimeAheadMsMax?: number;
   /**

@@ -34,9 +34,11 @@ export interface TableSink<Part = unknown, Result = WrittenTableFile> {
   readonly allowsDryRun?: boolean;
   /**
    * Returns the last committed batch of a stream. A stream calls it at its start, and fails if its checkpoint is older than the table.
-   * undefined: the table has no batch of this stream.
+   * It also calls it before each write, and warns if the table has gone back. undefined: the table has no batch of this stream.
    */
   lastBatch?(queryId: string): number | undefined | Promise<number | undefined>;
+  /** True if each write calls {@link WriteJob.reportLastBatch}, so that a stream calls `lastBatch` only at its start. Default: false. */
+  readonly reportsLastBatch?: boolean;
   /** True if the table has a batch of any stream. A new stream then warns, because it may have lost its checkpoint. */
   hasBatches?(): boolean | Promise<boolean>;
   /**
@@ -67,6 +69,11 @@ export interface WriteJob {
   readonly timestampMicros: bigint;
   /** Set for a batch of a stream. A repeated batch has the same values: commit them with the rows to write it exactly once. */
   readonly stream: { readonly queryId: string; readonly batch: number } | undefined;
+  /**
+   * Tells a stream the last batch that the table has before this write; undefined: none. Call it before the commit, which it may prevent
+   * by throwing. `tableId` must differ if another table has replaced this one under its name.
+   */
+  readonly reportLastBatch?: ((batch: number | undefined, tableId?: string) => void) | undefined;
   /** Aborts when the write is canceled. A sink must not send its commit after that. */
   readonly signal: AbortSignal | undefined;
   /**

@@ -17,7 +17,8 @@ import { callStore } from "./store-error.ts";
 import type { AnyTableSink, TableWrite, WriteJob } from "./table-sink.ts";
 import { resolveRules } from "./write-rules.ts";
 
-export interface SinkCall extends Pick<WriteJob, "mode" | "partitionBy" | "stream">, Pick<QueryCall, "options"> {
+export interface SinkCall
+  extends Pick<WriteJob, "mode" | "partitionBy" | "stream" | "reportLastBatch">, Pick<QueryCall, "options"> {
   readonly sink: AnyTableSink;
 }
 
@@ -75,6 +76,7 @@ async function runWrite(
     partitionBy,
     timestampMicros: nextTimestampMicros(),
     stream,
+    reportLastBatch: call.reportLastBatch,
     signal,
     beginChange: () => scope.changes.begin(),
     reads: () => reads.list({ forSink: true }),

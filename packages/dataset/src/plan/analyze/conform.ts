@@ -7,7 +7,7 @@ import { columnAt, indexOfName } from "./scope.ts";
 
 /**
  * The columns that a schema declares, by name, cast to their declared types. A column declared without NULL is checked
- * while rows are read.
+ * while rows are read, and a value that its cast cuts causes a warning.
  */
 export function conform(input: ResolvedPlan, declared: Schema): ResolvedPlan {
   const columns = declared.map((field) =>
@@ -28,7 +28,7 @@ function conformColumn(column: Resolved, { name, type, nullable }: Field): Resol
     throw new DatasetError("schema-mismatch", `column ${JSON.stringify(name)}: ${why}`, { cause: thrown });
   }
   const cast = isSameType(column.type, type) ? column : engineCast(column, type);
-  const typed: Resolved = { ...cast, type };
+  const typed: Resolved = cast.kind === "cast" ? { ...cast, declaredColumn: name } : { ...cast, type };
   if (nullable || !column.nullable) return typed;
   const message: Resolved = { kind: "literal", value: name, type: { kind: "string" }, nullable: false };
   return { kind: "call", name: "assert_not_null", args: [typed, message], isDistinct: false, type, nullable: false };

@@ -22,6 +22,10 @@ export interface BatchStart {
   readonly offsets: readonly unknown[];
   /** Sinks know the batch by its number plus this count, after `olderCheckpoint: "continue"`. undefined: 0. */
   readonly skippedCount?: number | undefined;
+  /** True if an aggregate in update mode emits all its groups, because the output has lost batches. */
+  readonly hasWholeState?: boolean | undefined;
+  /** The batch discards the stored watermarks above this time. undefined: it keeps all. */
+  readonly resetAboveMs?: number | undefined;
 }
 
 /** The log of a query's batches. */
@@ -57,6 +61,8 @@ export interface BatchEnd {
   readonly wakeAtMs?: number | undefined;
   /** The last batch in the output, and in the dead letters; -1 or undefined: unknown. */
   readonly outputBatches?: readonly number[] | undefined;
+  /** True if the output has lost batches, and the next batch must write the whole state. */
+  readonly lacksResult?: boolean | undefined;
 }
 
 /** The log of a query without a checkpoint. */

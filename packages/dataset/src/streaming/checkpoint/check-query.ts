@@ -24,7 +24,7 @@ export async function checkSources(
   if (stored.length === names.length && (await Promise.all(sources.map(isSame))).every(Boolean)) return;
   throw new DatasetError(
     "schema-mismatch",
-    `checkpoint ${checkpoint} belongs to a query on ${stored.join(" and ")}, but this query reads ${names.join(" and ")}; use another checkpoint directory`,
+    `checkpoint ${checkpoint} belongs to a query on ${stored.join(" and ")}, but this query reads ${names.join(" and ")}; undo the change, or start with another checkpoint directory and output; the guide "Run a stream for years" shows how to keep the totals`,
   );
 }
 

@@ -14,7 +14,7 @@ import type { DirectoryTarget } from "../../frame/streams/stream-target.ts";
 import { indexOfName } from "../../plan/analyze/scope.ts";
 import type { Schema } from "../../plan/data-type.ts";
 import { fileLocation } from "../file-location.ts";
-import type { SinkQuery, StreamBatch, StreamSink } from "../../frame/streams/stream-sink.ts";
+import type { StreamBatch, StreamSink } from "../../frame/streams/stream-sink.ts";
 import { ownOutput, stagingPrefix, type OutputOwner } from "./output-owner.ts";
 import { checkWriteValues, writeOptionValues } from "../../frame/io/frame-writer-handle.ts";
 
@@ -94,7 +94,6 @@ export function directorySink(target: DirectoryTarget, schema?: Schema): StreamS
   const { files, path: root } = locate(directory);
   const location = fileLocation(directory);
   let owner: OutputOwner | undefined;
-  let report: SinkQuery["reportLastBatch"];
 
   /** Stages the files two levels deep, so that a glob for the files of all batches does not find them. */
   const writeLocal = async (
@@ -120,7 +119,6 @@ export function directorySink(target: DirectoryTarget, schema?: Schema): StreamS
     sampleLocation: `${location}/batch=0/${partitionBy.map((name) => `${name}=0/`).join("")}part-00000.${format === "text" ? "txt" : format}`,
     async open(queryId, query) {
       owner = await ownOutput(directory, queryId, query);
-      report = query?.reportLastBatch;
     },
     async write({ batch, rows, signal }) {
       if (owner === undefined) throw new TypeError("the sink is not open");
@@ -134,7 +132,7 @@ export function directorySink(target: DirectoryTarget, schema?: Schema): StreamS
               [format](entryName(directory, name), { ...(signal && { signal }), ...options });
           else if (!isRepeated || (await files.look(path.join(root, name))) === undefined)
             await writeLocal(rows, name, signal);
-          report?.(batch, directory);
+          owner.markWritten(batch, name);
           return;
         } catch (thrown) {
           const isTaken = thrown instanceof DatasetError && thrown.code === "output-exists";

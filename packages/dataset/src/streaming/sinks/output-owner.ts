@@ -14,6 +14,8 @@ export interface OutputOwner {
     batch: number,
     columns: Schema,
   ): Promise<{ readonly name: string; readonly isRepeated: boolean; readonly isShared: boolean }>;
+  /** Notes that the directory of a batch is complete. */
+  markWritten(batch: number, name: string): void;
 }
 
 /** Start of the names of directories that are being written. */
@@ -62,8 +64,22 @@ export async function ownOutput(
   }
 
   let isClaimed = stored === id;
+  const lastName = isReplayable ? names.find((name) => lastBatchIn([name]) === last && last !== -1) : undefined;
+  let written = lastName === undefined ? undefined : { batch: last, name: lastName };
   return {
+    markWritten(batch, name) {
+      written = { batch, name };
+      reportLastBatch?.(batch, directory);
+    },
     async claim(batch, columns) {
+      if (written !== undefined && (await files.look(joinPath(root, written.name))) === undefined) {
+        // The directories of appenders can have higher numbers than their batches.
+        const lostCount = Math.max(1, lastBatchIn([written.name]) - lastBatchIn(await list()));
+        reportLastBatch?.(Math.max(-1, written.batch - lostCount), directory);
+        written = undefined;
+        // The file of the owner may be gone, too.
+        isClaimed = false;
+      }
       if (!isClaimed) {
         await files.makeDirectory(root);
         if (!(await files.create(joinPath(root, ownerName), `${id}\n`)) && (await readOwner()) !== id) throw taken();

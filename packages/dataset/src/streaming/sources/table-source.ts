@@ -3,10 +3,11 @@ import type { FrameSource } from "../../frame/session/frame-source.ts";
 import { callStore } from "../../frame/tables/store-error.ts";
 import type { AnyTableSource } from "../../frame/tables/table-source.ts";
 import type { StreamSource } from "../../frame/streams/stream-source.ts";
+import type { Schema } from "../../plan/data-type.ts";
 import { sourceDescriptions } from "../descriptions.ts";
 
-/** Reads the rows that are added to a table. */
-export function tableStreamSource(table: AnyTableSource, frames: FrameSource): StreamSource {
+/** Reads the rows that are added to a table. `columns`: those that the stream declares. */
+export function tableStreamSource(table: AnyTableSource, frames: FrameSource, columns: Schema): StreamSource {
   const stream = table.stream?.();
   if (stream === undefined)
     throw new DatasetError(
@@ -20,7 +21,7 @@ export function tableStreamSource(table: AnyTableSource, frames: FrameSource): S
     prepare: () => callStore(table, () => stream.prepare?.()),
     freeze: () => callStore(table, () => stream.freeze?.()),
     latest: (after) => callStore(table, () => stream.latest(after)),
-    read: async (after, upTo) => frames.read.from(await callStore(table, () => stream.read(after, upTo))),
+    read: async (after, upTo) => frames.read.from(await callStore(table, () => stream.read(after, upTo, columns))),
     ...(typeof stream.lag === "function" && { lag: stream.lag.bind(stream) }),
     ...(stream.backlog && { backlog: stream.backlog.bind(stream) }),
   };

@@ -43,7 +43,8 @@ export function planAggregate(node: Plan<"aggregate">, input: Part, planner: Ste
   const ended = unionOf(filtered(ifDue(planner, { step, deadline }, stored), closed), filtered(news, closed));
   // Subtotals combine groups that have changed with others, and a total has a row even if nothing has changed.
   const hasTotals = node.groupingSets.some((set) => set.length === 0 || set.length < node.keys.length);
-  const emitted = mode === "append" ? ended : mode === "update" && !hasTotals ? changed : all;
+  const emitsChanges = mode === "update" && !hasTotals && planner.hasWholeState !== true;
+  const emitted = mode === "append" ? ended : emitsChanges ? changed : all;
   return { plan: form.final(emitted), isStream: true, eventTimes, isCompleteResult: mode === "complete" };
 }
 

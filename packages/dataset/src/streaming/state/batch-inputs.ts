@@ -17,6 +17,8 @@ export const retentionVersion: number = 2;
 export interface BatchInputs {
   readonly batch: number;
   readonly mode: OutputMode;
+  /** True if an aggregate in update mode emits all its groups, not only the changed ones. */
+  readonly hasWholeState?: boolean;
   /** The number of new rows of all sources. */
   readonly inputRowCount: number;
   /** Returns the new rows of a source; undefined: the attachment is not a stream. */

@@ -5,7 +5,7 @@ import { columnAt } from "../../plan/analyze/scope.ts";
 import { isUpTo, declaredTimeOf } from "./event-time.ts";
 import { latestOf } from "./latest-rows.ts";
 import { meaningsOf } from "./meanings.ts";
-import { batchColumn } from "./state-layout.ts";
+import { batchColumn, ownStateColumn } from "./state-layout.ts";
 import { callOf, filtered, literalFalse, matched, not, numbered, unionOf } from "./plan-parts.ts";
 import { inTime, type Part, type StepPlanner, ifDue } from "./step-planner.ts";
 
@@ -64,7 +64,7 @@ export function planGroups(
     const clock = eventTime === undefined ? "the clock" : "event time";
     return {
       meaning: `states by ${names.toSorted().join(", ")} with timeouts by ${clock}`,
-      columns: [...[...names, "timeout of the state", "own state"].map((exact) => ({ exact })), batchColumn],
+      columns: [...[...names, "timeout of the state"].map((exact) => ({ exact })), ownStateColumn, batchColumn],
       expires: false,
       retention: {
         text: "until the function returns no state",

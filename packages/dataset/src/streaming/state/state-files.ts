@@ -16,6 +16,7 @@ import { type Segment, rowCountOf, firstToMerge } from "./segments.ts";
 import type { StoredColumn, StateLayout } from "./state-layout.ts";
 import type { StepState } from "./step-state.ts";
 import { decodeRows } from "./value-codec.ts";
+import { widened } from "./widen-state.ts";
 
 /** The stored rows of a step, oldest first. Only the last part can be inline. */
 type StoredRows = readonly (Segment | InlineRows)[];
@@ -134,7 +135,8 @@ export class StateFiles {
           );
     const columns = schema.map(({ type }, index) => {
       const at = found.findIndex((one) => one.index === index);
-      return at === -1 ? nullOf(type) : castTo(columnAt(fields, at), type);
+      const convert = positions?.[index]?.isWidened === true ? widened : castTo;
+      return at === -1 ? nullOf(type) : convert(columnAt(fields, at), type);
     });
     return projected(rows, columns);
   }

@@ -5,6 +5,7 @@ import { parseType } from "../../plan/parse/parse-type.ts";
 import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { mayHaveHadType, mayMeanSame, meaningsVersion } from "./earlier-meanings.ts";
 import { meaningsOf } from "./meanings.ts";
+import { canWiden } from "./widen-state.ts";
 
 /** Describes a column of a state, so that a changed query can find it. */
 export interface StateColumn {
@@ -73,28 +74,38 @@ export function columnsOfRows(rows: ResolvedPlan): readonly StateColumn[] {
 /** The last column of states whose rows are replaced by those of later batches. */
 export const batchColumn: StateColumn = { exact: "batch number" };
 
+/** The column with the state of `mapWithState`. Unlike a key, it can get new fields. */
+export const ownStateColumn: StateColumn = { exact: "own state" };
+
 export interface StoredColumn {
   readonly position: number;
   /** undefined: the type that the query has. */
   readonly type: DataType | undefined;
+  /** True if the query has a wider type, whose fields are matched by name. */
+  readonly isWidened?: boolean;
 }
 
 /** For each state, where each column is stored. undefined: the column is new. */
 export type ColumnPositions = ReadonlyMap<string, readonly (StoredColumn | undefined)[]>;
 
 /** Finds the columns of a query's states among the stored ones. Throws `schema-mismatch` if a state would change its meaning. */
-export function matchLayouts(checkpoint: string, stored: StoredLayouts, wanted: StoredLayouts): ColumnPositions {
+export function matchLayouts(
+  checkpoint: string,
+  stored: StoredLayouts,
+  wanted: ReadonlyMap<string, { readonly layout: StateLayout; readonly schema: Schema }>,
+): ColumnPositions {
   const mismatch = (step: string, reason: string): DatasetError =>
     new DatasetError(
       "schema-mismatch",
-      `checkpoint ${checkpoint} cannot continue the step ${step}: ${reason}; undo the change, or use another checkpoint directory`,
+      `checkpoint ${checkpoint} cannot continue the step ${step}: ${reason}; undo the change, or start with another checkpoint directory and output; the guide "Run a stream for years" shows how to keep the totals`,
     );
-  const removed = Object.keys(stored).find((step) => wanted[step] === undefined);
+  const removed = Object.keys(stored).find((step) => !wanted.has(step));
   if (removed !== undefined) {
-    const steps = Object.keys(wanted).join(", ") || "none";
+    const steps = [...wanted.keys()].join(", ") || "none";
     throw mismatch(removed, `the stateful steps of the query are ${steps}`);
   }
-  const positions = Object.entries(wanted).map(([step, layout]) => {
+  const positions = Array.from(wanted, ([step, { layout: described, schema }]) => {
+    const layout = storedLayoutOf(described, schema);
     const before = stored[step];
     if (before === undefined) throw mismatch(step, "the step is new, so it lacks the rows of earlier batches");
     const isEarlier = before.version !== layout.version;
@@ -120,20 +131,33 @@ export function matchLayouts(checkpoint: string, stored: StoredLayouts, wanted: 
         const names = before.columns.map(({ exact }) => exact).join(", ");
         throw mismatch(step, `the query needs ${column.exact}, but the state has ${names}`);
       }
-      const type = isEarlier && old !== undefined ? earlierType(old, column) : undefined;
+      const earlier = isEarlier && old !== undefined ? earlierType(old, column) : undefined;
+      const type = earlier ?? (old && narrowerType(old, schema[index]?.type));
       if (old !== undefined && old.type !== column.type && type === undefined)
         throw mismatch(step, `${column.exact} is stored as ${old.type}, but the query has ${column.type}`);
+      if (type !== earlier && type?.kind === "float")
+        warnOnce(
+          "TUTTI_CHANGED_DATA",
+          `checkpoint ${checkpoint}, step ${step}: ${column.exact} is stored as float, so a stored 0.1 continues as 0.10000000149011612, which differs from a new 0.1`,
+        );
       const have = old === undefined ? "NULL" : old.exact;
       if (old?.exact !== column.exact)
         warnOnce(
           "TUTTI_CHANGED_DATA",
           `checkpoint ${checkpoint}, step ${step}: rows of earlier batches have ${have} for ${column.exact}`,
         );
-      return old && { position, type };
+      return old && { position, type, isWidened: type !== earlier };
     });
     return [step, columns] as const;
   });
   return new Map(positions);
+}
+
+/** Returns the stored type of a column if the query has a wider one. */
+function narrowerType(old: StoredLayout["columns"][number], wanted: DataType | undefined): DataType | undefined {
+  if (wanted === undefined || old.type === typeText(wanted)) return undefined;
+  const from = parseType(old.type);
+  return from && canWiden(from, wanted, old.exact === ownStateColumn.exact) ? from : undefined;
 }
 
 /** Returns the stored type of a computed column if it must be converted, and can be. */

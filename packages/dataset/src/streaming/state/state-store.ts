@@ -58,7 +58,7 @@ export class StateStore {
   /** Continues after a batch with the watermark `closedMs`. Throws `schema-mismatch` if its state has another meaning than the query needs. */
   restore({ state, layouts }: Pick<BatchEnd, "state" | "layouts">, closedMs: number | undefined): void {
     const { steps, checkpoint = "" } = this.#parts;
-    const positions = layouts && matchLayouts(checkpoint, layouts, this.layouts);
+    const positions = layouts && matchLayouts(checkpoint, layouts, steps);
     for (const [step, { schema, layout }] of steps) {
       const stored = state[step] ?? [];
       const files = this.#files.get(step);
@@ -88,6 +88,16 @@ export class StateStore {
       const isSame = layout.retention.text === this.#parts.steps.get(step)?.layout.retention.text;
       if (rows === undefined || isSame || layouts?.[step]?.expires === false) continue;
       this.#unloaded.set(step, merged(rows));
+      this.#files.get(step)?.markOutdated();
+    }
+  }
+
+  /** Removes the loaded rows that these steps have closed. The state may still have them, and a lower watermark would emit them again. */
+  async removeClosed(closing: ReadonlyMap<string, StateStep>): Promise<void> {
+    for (const [step, { layout, merged }] of closing) {
+      const state = this.of(step);
+      // Loading also makes the state look for its earliest deadline again.
+      await state.load(layout.expires ? merged(state.rows) : state.rows);
       this.#files.get(step)?.markOutdated();
     }
   }

@@ -71,6 +71,7 @@ export class StepState {
   async load(rows: ResolvedPlan): Promise<void> {
     await this.#replace(await this.#plans.compute(rows));
     this.#isMerged = false;
+    this.#earliestMs = -Infinity;
     // The files of a state can have twice its rows.
     this.#mustMerge = this.rowCount <= 2 * this.#limits.wholeRowsMax;
   }

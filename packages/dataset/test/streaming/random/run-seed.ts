@@ -11,6 +11,7 @@ import { decimal, timestamp, type Context } from "../../../src/index.ts";
 import { stream, type StreamQuery, type StreamSource } from "../../../src/streaming/index.ts";
 import { startQuery } from "../../../src/streaming/start-query.ts";
 import { Event, pick, randomQuery, type Loose, type RandomQuery } from "./random-query.ts";
+import { RestorableOutput } from "./restorable-output.ts";
 
 interface RandomRow {
   readonly row: Loose;
@@ -83,7 +84,7 @@ export interface SeedOutcome {
   readonly problem: string | undefined;
 }
 
-/** Runs a random query as a stream, with random batches, restarts and sizes of the state, and compares it with one run over all rows. */
+/** Runs a random query as a stream, with random batches, restarts, restored outputs and sizes of the state, and compares it with one run over all rows. */
 export async function runSeed(tutti: Context, seed: number): Promise<SeedOutcome> {
   const random = createPrng(seed);
   const query = randomQuery(random);
@@ -95,7 +96,9 @@ export async function runSeed(tutti: Context, seed: number): Promise<SeedOutcome
   const ends =
     random.nextBelow(3) === 0 ? [1 + random.nextBelow(batches.length - 1), batches.length] : [batches.length];
   const hooks = isLarge ? {} : { wholeRowsMax: pick(random, [0, 2, 10_000]), inlineRowsMax: pick(random, [0, 3, 256]) };
-  const outputs: Loose[][] = [];
+  const output = new RestorableOutput(directory);
+  /** The number of batches after which the output goes back. */
+  const restoredAt = random.nextBelow(2) === 0 ? 1 + random.nextBelow(batches.length - 1) : undefined;
   const sizes: number[] = [];
   const warnings: string[] = [];
   try {
@@ -115,7 +118,7 @@ export async function runSeed(tutti: Context, seed: number): Promise<SeedOutcome
         closeWindows: { atEnd: true },
         ...(ends.length > 1 && { checkpoint: directory }),
       };
-      const target = async (rows: Loose): Promise<void> => void outputs.push(await rows.collect());
+      const target = output.sink;
       let running = undefined as StreamQuery | undefined;
       const start = async (): Promise<void> => {
         running = await startQuery(sessionOf(frame), planOf("writeTo", frame), { target, options }, hooks).catch(
@@ -125,12 +128,17 @@ export async function runSeed(tutti: Context, seed: number): Promise<SeedOutcome
       warnings.push(...(await collectWarnings(start)));
       if (running === undefined) return { description, isRejected: true, problem: undefined };
       for (available = sizes.length + 1; available <= end; available += 1) {
-        await running.processAllAvailable();
+        warnings.push(...(await collectWarnings(running.processAllAvailable)));
         sizes.push(Object.values(running.lastProgress?.stateRows ?? {}).reduce((sum, count) => sum + count, 0));
+        if (available === restoredAt) output.restore(1 + random.nextBelow(3));
       }
-      await running.processAllAvailable();
-      if (end === batches.length) await running.finished;
-      await running.stop();
+      const { processAllAvailable, finished, stop } = running;
+      const finish = async (): Promise<void> => {
+        await processAllAvailable();
+        if (end === batches.length) await finished;
+        await stop();
+      };
+      warnings.push(...(await collectWarnings(finish)));
     }
     const kept = batches
       .flat()
@@ -148,7 +156,10 @@ export async function runSeed(tutti: Context, seed: number): Promise<SeedOutcome
     return {
       description,
       isRejected: false,
-      problem: differenceOf(finalRows(outputs, query), expected, query) ?? growthProblem(sizes, warnings, query),
+      problem:
+        output.problemWith(warnings) ??
+        differenceOf(finalRows(output.batchesAfter(warnings), query), expected, query) ??
+        growthProblem(sizes, warnings, query),
     };
   } catch (thrown) {
     return { description, isRejected: false, problem: String(thrown) };

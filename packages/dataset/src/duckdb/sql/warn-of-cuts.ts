@@ -1,0 +1,76 @@
+import { mapParts } from "../../plan/codecs/map-parts.ts";
+import {
+  doubleType,
+  fieldsOf,
+  isIntegral,
+  isNested,
+  isNumeric,
+  partTypesOf,
+  timestampNtzType,
+  typeText,
+  type DataType,
+} from "../../plan/data-type.ts";
+import { compileCast } from "../../plan/functions/compile-cast.ts";
+import { sqlName, sqlText, sqlType } from "../../plan/functions/sql-type.ts";
+import { holdsAllValues } from "../../plan/lossless-cast.ts";
+import { changedDataId } from "../functions/changed-data.ts";
+
+interface DeclaredCast {
+  readonly from: DataType;
+  readonly to: DataType;
+  readonly column: string;
+}
+
+/** Returns SQL for the same value, which warns if its cast to a declared type cuts it. Returns `sql` itself if no value can be cut. */
+export function warnOfCuts(sql: string, { from, to, column }: DeclaredCast): string {
+  if (isNested(from) && from.kind === to.kind)
+    return mapParts(sql, from, (part, type, index) =>
+      warnOfCuts(part, { from: type, to: targetOf(from, to, index) ?? type, column }),
+    );
+  const isCut = cutCondition(sql, from, to);
+  if (isCut === undefined) return sql;
+  const message = `column ${JSON.stringify(column)} has a value of type ${typeText(from)} that is cut to its declared type ${typeText(to)}; declare it as ${typeText(from)}, and cast it if you accept that`;
+  // The function gets the condition, too, because the engine may compute a call with constant arguments in advance.
+  return `(CASE WHEN ${isCut} THEN CASE WHEN ${sqlName(changedDataId)}(${isCut}, ${sqlText(message)}) THEN ${sql} END ELSE ${sql} END)`;
+}
+
+/** The engine matches fields by name if they only have another order. */
+function targetOf(from: DataType, to: DataType, index: number): DataType | undefined {
+  const named = fieldsOf(from).map(({ name }) => fieldsOf(to).find((field) => field.name === name)?.type);
+  return (named.length > 0 && !named.includes(undefined) ? named : partTypesOf(to))[index];
+}
+
+/** A double tells all decimals of this many digits apart. */
+const doubleDigits = 15;
+
+/**
+ * Returns a condition that is true if a cast changes a value. undefined: the cast keeps or rejects every value. It avoids Spark's casts
+ * of strings and of doubles to decimals, because their SQL is long, and the engine would need seconds to plan its copies.
+ */
+function cutCondition(sql: string, from: DataType, to: DataType): string | undefined {
+  if (from.kind === "string") {
+    const finer =
+      to.kind === "date" ? timestampNtzType : ["decimal", "float"].includes(to.kind) ? doubleType : undefined;
+    return finer && cutCondition(`TRY_CAST(${sql} AS ${sqlType(finer)})`, finer, to);
+  }
+  if (!mayCut(from, to)) return undefined;
+  const isFloating = ({ kind }: DataType): boolean => kind === "float" || kind === "double";
+  if (isFloating(from) && to.kind === "decimal") {
+    const tolerance = from.kind === "float" ? "1e-7" : "1e-15";
+    return `(abs(round((${sql})::DOUBLE, ${to.scale}) - ${sql}) > abs(${sql}) * ${tolerance})`;
+  }
+  const value = compileCast(sql, { from, to, isTry: true });
+  // 21.7 fits a float, because the nearest float is printed as 21.7.
+  const printedDiffers = `TRY_CAST((${value})::VARCHAR AS ${sqlType(from)}) <> ${sql}`;
+  if (from.kind === "decimal" && isFloating(to)) return `(${printedDiffers})`;
+  const differs = `${compileCast(value, { from: to, to: from, isTry: true })} <> ${sql}`;
+  return from.kind === "double" && to.kind === "float" ? `(${differs} AND ${printedDiffers})` : `(${differs})`;
+}
+
+function mayCut(from: DataType, to: DataType): boolean {
+  if (from.kind === "timestamp" || from.kind === "timestampNtz") return to.kind === "date" || isIntegral(to);
+  if (from.kind === "decimal" && to.kind === "double") return from.precision > doubleDigits;
+  // A cast between integers fails if the value does not fit.
+  if (isIntegral(from) && (isIntegral(to) || to.kind === "decimal")) return false;
+  return isNumeric(from) && (isNumeric(to) || to.kind === "boolean") && !holdsAllValues(from, to);
+}

@@ -1,0 +1,223 @@
+// oxlint-disable typescript/no-unsafe-assignment -- the plans are untyped, as in a JavaScript program
+import { cp, rm } from "node:fs/promises";
+import { openTopics } from "@tutti/topics";
+import { beforeEach, describe, expect, onTestFinished, test } from "vitest";
+import { collectSet, count, max, struct, t, timeWindow, type TableSink } from "../../src/index.ts";
+import { kafkaSink, kafkaSource, readKafka } from "../../src/kafka/index.ts";
+import { stream, type StreamOptions } from "../../src/streaming/index.ts";
+import { openWithFolder } from "../open-with-folder.ts";
+import { deliver, newFolder, runOnce, type Loose } from "./streams.ts";
+
+const warnings: string[] = [];
+const ignore = (): void => undefined;
+const logger = { debug: ignore, info: ignore, warn: (message: string) => void warnings.push(message), error: ignore };
+const { tutti, directory } = await openWithFolder({ logger });
+const { tutti: strict } = await openWithFolder({ logger, failOnWarnings: ["TUTTI_STREAM_GAP", "TUTTI_DROPPED_DATA"] });
+beforeEach(() => void (warnings.length = 0));
+
+const Id = struct({ id: t.int });
+
+/** Starts a stream, and returns a function that processes one row. */
+async function follow(context: typeof tutti, target: Loose): Promise<(id: number) => Promise<void>> {
+  const input = stream(context).schema(Id).queue();
+  const query = await input.frame.writeTo(target);
+  onTestFinished(() => query.stop().catch(ignore));
+  return async (id) => {
+    input.add({ id });
+    await query.processAllAvailable();
+  };
+}
+
+/** Returns a function that adds a file, and runs a query on one checkpoint. */
+async function releases() {
+  const folder = await newFolder(directory);
+  let fileCount = 0;
+  return async (rows: readonly object[], build: (input: string) => Loose, options: StreamOptions = {}) => {
+    if (rows.length > 0) await deliver(`${folder}/in/${(fileCount += 1)}.json`, rows);
+    return (await runOnce(build(`${folder}/in`), { checkpoint: `${folder}/checkpoint`, ...options })).rows;
+  };
+}
+
+describe("an output that goes back under a running stream", () => {
+  test("a directory causes one warning", async () => {
+    const out = `${await newFolder(directory)}/out`;
+    const add = await follow(tutti, { directory: out, format: "json" });
+    await add(1);
+    await cp(out, `${out}-copy`, { recursive: true });
+    await add(2);
+    await rm(out, { recursive: true });
+    await cp(`${out}-copy`, out, { recursive: true });
+    for (const id of [3, 4]) await add(id);
+    expect(warnings).toEqual([expect.stringMatching(/TUTTI_STREAM_GAP.*batches 1 to 1.*restored or replaced/)]);
+  });
+
+  test("a sink of the program is asked before each write, and failOnWarnings prevents the write", async () => {
+    const batches: number[] = [];
+    const sink: TableSink = {
+      name: "own",
+      lastBatch: () => batches.at(-1),
+      begin: (job) => void batches.push(job.stream?.batch ?? NaN),
+    };
+    const add = await follow(strict, sink);
+    for (const id of [1, 2]) await add(id);
+    batches.pop();
+    await expect(add(3)).rejects.toMatchObject({ warningCode: "TUTTI_STREAM_GAP" });
+    expect(batches).toEqual([0]);
+  });
+
+  test("a recreated topic causes a warning", async () => {
+    await using servers = await openTopics();
+    await servers.openTopic("out");
+    const add = await follow(tutti, kafkaSink({ servers, topic: "out" }));
+    await add(1);
+    await servers.deleteTopic("out");
+    await servers.openTopic("out");
+    await expect
+      .poll(async () => await add(2).then(() => warnings.join()))
+      .toMatch(/TUTTI_STREAM_GAP.*topic out lacks/);
+  });
+});
+
+describe("an event from the future", () => {
+  const Event = struct({ at: t.timestamp });
+  const minute = (index: number) => ({ at: new Date(Date.UTC(2024, 0, 1, 0, index)) });
+  const future = { at: "2199-01-01T00:00:00Z" };
+  const windows = (context: typeof tutti) => (input: string) =>
+    stream(context)
+      .schema(Event)
+      .json(input)
+      .withWatermark("at", "1 second")
+      .groupBy((c) => timeWindow(c.at, "1 minute"))
+      .agg(() => ({ n: count() }));
+
+  test("fails a strict query before the watermark is committed", async () => {
+    const run = await releases();
+    await expect(run([minute(0), future], windows(strict))).rejects.toThrow(/watermark to 2198.*eventTimeAheadMsMax/);
+    expect(await run([minute(0), minute(2)], windows(strict), { eventTimeAheadMsMax: 0 })).toMatchObject([{ n: 2n }]);
+    expect(warnings).toEqual([]);
+  });
+
+  test("is undone by a start with eventTimeAheadMsMax, also under failOnWarnings", async () => {
+    const run = await releases();
+    expect(await run([minute(0), future], windows(tutti))).toMatchObject([{ n: 1n }]);
+    expect(await run([], windows(strict), { eventTimeAheadMsMax: 0 })).toEqual([]);
+    const rows = await run([minute(5), minute(5), minute(7)], windows(strict), { eventTimeAheadMsMax: 0 });
+    expect(rows).toMatchObject([{ n: 2n }]);
+    expect(warnings).toEqual([expect.stringContaining("far ahead"), expect.stringContaining("can appear again")]);
+  });
+});
+
+describe("a checkpoint with wider types", () => {
+  const totals = (type: Loose) => (input: string) =>
+    stream(tutti)
+      .schema(struct({ k: type, v: type }))
+      .json(input)
+      .groupBy("k")
+      .agg((c: Loose) => ({ top: max(c.v), kinds: collectSet(c.v) }));
+  const counted = (state: Loose) => (input: string) =>
+    stream(tutti)
+      .schema(Id)
+      .json(input)
+      .groupBy("id")
+      .mapWithState(
+        ({ state: before }: Loose) => ({
+          state: { n: 1, parts: [{ a: 2 }], ...before },
+          rows: [{ seen: JSON.stringify(before ?? null) }],
+        }),
+        { state: struct(state), rows: struct({ seen: t.string }) },
+      );
+
+  test.each([1, 300])("continues keys and aggregates of %i groups, and rejects narrower types", async (length) => {
+    const run = await releases();
+    const update = { mode: "update" } as const;
+    await run(
+      Array.from({ length }, (_, k) => ({ k, v: 5 })),
+      totals(t.int),
+      update,
+    );
+    expect(await run([{ k: 0, v: 5 }], totals(t.long), update)).toEqual([{ k: 0n, top: 5n, kinds: [5n] }]);
+    for (const type of [t.int, t.double])
+      await expect(run([], totals(type), update)).rejects.toThrow("is stored as long");
+  });
+
+  test("matches the fields of a state by name, and accepts only nullable new ones", async () => {
+    const run = await releases();
+    const parts = t.array(t.struct({ a: t.int }));
+    await run([{ id: 1 }], counted({ n: t.int, parts }));
+    for (const state of [{ n: t.int }, { n: t.int, parts, more: t.int }])
+      await expect(run([], counted(state))).rejects.toThrow(/own state is stored as.*Run a stream for years/);
+    const wider = {
+      note: t.string.nullable(),
+      parts: t.array(t.struct({ b: t.int.nullable(), a: t.int })),
+      n: t.double,
+    };
+    expect(await run([{ id: 1 }], counted(wider))).toEqual([
+      { seen: '{"note":null,"parts":[{"b":null,"a":2}],"n":1}' },
+    ]);
+  });
+});
+
+describe("topics", () => {
+  async function openTwo() {
+    const servers = await openTopics();
+    onTestFinished(() => servers.close());
+    const run = await releases();
+    const send = async (name: string, value: string) => await (await servers.openTopic(name)).send({ value });
+    const read = async (topic: string[], options: object = {}): Promise<string> => {
+      const source = kafkaSource({ servers, topic, start: "earliest", ...options });
+      return (await run([], () => stream(tutti).from(source))).map(({ value }) => String(value)).join("");
+    };
+    for (const name of ["a", "b"]) await send(name, "0");
+    await read(["a"]);
+    return { servers, send, read };
+  }
+
+  test("a topic can leave the list once another one is on it, and unread records are reported", async () => {
+    const { send, read } = await openTwo();
+    await expect(read(["b"])).rejects.toThrow("with both the old and the new topics");
+    expect(await read(["a", "b"])).toBe("0");
+    for (const name of ["a", "b"]) await send(name, name);
+    expect([await read(["b"]), await read(["b"])]).toEqual(["b", ""]);
+    expect(warnings).toEqual([expect.stringMatching(/TUTTI_DROPPED_DATA.*topic a has left the query before/)]);
+  });
+
+  test("a query starts without a deleted topic only if it skips deleted records, and never without an unknown one", async () => {
+    const { servers, read } = await openTwo();
+    await servers.deleteTopic("a");
+    await expect(read(["a", "b"])).rejects.toThrow('pass deletedRecords: "skip"');
+    await expect(read(["a", "typo"], { deletedRecords: "skip" })).rejects.toThrow("typo does not exist");
+    expect(await read(["a", "b"], { deletedRecords: "skip" })).toBe("0");
+  });
+
+  test("records that retention has deleted from a new partition are reported", async () => {
+    await using servers = await openTopics({ cleanEveryMs: 10 });
+    const run = await releases();
+    const read = () => run([], () => stream(tutti).from(kafkaSource({ servers, topic: "in" })));
+    await servers.openTopic("in");
+    await read();
+    await servers.alterTopic("in", { partitions: 2, settings: { "retention.ms": 1 } });
+    const topic = await servers.openTopic("in");
+    await topic.send({ partition: 1, value: "lost" });
+    await expect.poll(() => topic.offsets()[1]?.start).toBe(1n);
+    await expect(read()).rejects.toThrow("offsets 0 to 0 of topic in, partition 1, were deleted");
+  });
+
+  test("a dead letter has no zero byte in its strings, and is cut if its topic rejects it", async () => {
+    await using servers = await openTopics();
+    await servers.openTopic("dead");
+    const topic = await servers.openTopic("in");
+    const run = await releases();
+    const rows = () => stream(tutti).from(kafkaSource({ servers, topic: "in", start: "earliest", value: Id }));
+    for (const value of ["\0a", "\0".repeat(900_000)]) {
+      await topic.send({ value });
+      await run([], rows, { badRecords: { deadLetters: kafkaSink({ servers, topic: "dead" }) } });
+    }
+    const letters = (await readKafka(tutti, { servers, topic: "dead" }).collect()).map(({ value }) => String(value));
+    expect(letters.map((letter): Loose => JSON.parse(letter))).toMatchObject([
+      { record: "\uFFFDa", bytes: "AGE=" },
+      { record: "\uFFFD".repeat(10_000) },
+    ]);
+    expect(letters.join()).not.toContain("\\u0000");
+    expect(warnings).toEqual([expect.stringContaining("only the first 10000 characters")]);
+  });
+});
