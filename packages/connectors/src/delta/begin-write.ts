@@ -1,20 +1,24 @@
-import { DatasetError, type FileWrite, type WriteJob, type WrittenTableFile } from "@tutti/dataset";
+import { DatasetError, type FileWrite, type WrittenTableFile } from "@tutti/dataset";
 import { storage } from "@tutti/dataset/tables";
 import { tableExists } from "./conflicts.ts";
 import { deleteRows } from "./delete-rows.ts";
-import type { DeltaLog } from "./delta-log.ts";
-import { checkMode, type DeltaOptions } from "./delta-options.ts";
+import type { DeltaOptions } from "./delta-options.ts";
 import { addFileOf, layoutOf, rulesOf } from "./file-write.ts";
 import { runTransaction } from "./run-operation.ts";
 import { partitionKeyOf } from "./partitions.ts";
+import type { Snapshot } from "./snapshot.ts";
 import { isBatchCommitted } from "./stream-batches.ts";
 import { checkRemovable, checkWritable } from "./table-features.ts";
-import { createTransaction, type Transaction } from "./transaction.ts";
+import { createTransaction, type Operation, type Transaction } from "./transaction.ts";
 import { beginUpsert } from "./upsert.ts";
 import { keptMetadata, newMetadata } from "./write-metadata.ts";
 
-/** Fixes the version on which a write is based, and the columns that it writes. undefined: there is nothing to write. */
-export async function beginWrite(log: DeltaLog, job: WriteJob, options: DeltaOptions): Promise<FileWrite | undefined> {
+/** Fixes the columns of a write that is based on the version `base`. undefined: there is nothing to write. */
+export async function beginWrite(
+  { log, job }: Operation,
+  base: Snapshot | undefined,
+  options: DeltaOptions,
+): Promise<FileWrite | undefined> {
   const { root } = log;
   const { mode, signal } = job;
   const {
@@ -26,8 +30,6 @@ export async function beginWrite(log: DeltaLog, job: WriteJob, options: DeltaOpt
     uniqueKey,
   } = options;
   const isDynamic = partitionOverwriteMode === "dynamic";
-  checkMode(root, mode, options);
-  const base = await log.latest(signal);
   if (base === undefined) await checkUnused(root, signal);
   else {
     if (mode === "ignore" || (await isBatchCommitted(base, job, root))) return undefined;

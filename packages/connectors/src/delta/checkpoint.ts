@@ -16,6 +16,7 @@ import {
   withoutNulls,
   type TableAccess,
 } from "./log-files.ts";
+import { hasPlainStatistics, withParsedStatistics, withWantedStatistics } from "./parsed-statistics.ts";
 import { keyOf, type Snapshot } from "./snapshot.ts";
 import { fileRetentionMsOf } from "./table-properties.ts";
 
@@ -41,9 +42,11 @@ const file = {
   deletionVector,
 };
 
+const addFields = { ...file, modificationTime: long, stats: t.string };
+
 /** The columns of a classic checkpoint. */
 const columns = {
-  add: optional({ ...file, modificationTime: long, stats: t.string }),
+  add: optional(addFields),
   remove: optional({ ...file, deletionTimestamp: long, extendedFileMetadata: t.boolean }),
   metaData: optional({
     id: t.string,
@@ -140,13 +143,17 @@ export async function readCheckpointFiles(
     if (paths[0].endsWith(".json"))
       return (await readActions(paths[0], signal)).filter((action) => wanted.some((kind) => kind in action));
     const condition = expr<boolean>(wanted.map((kind) => `\`${kind}\` is not null`).join(" or "));
-    const rows = await withContext((tutti) =>
-      frameOf(tutti, paths)
+    return await withContext(async (tutti) => {
+      const rows = await frameOf(tutti, paths)
         .select(...(wanted as string[]))
         .filter(condition)
-        .collect(signal && { signal }),
-    );
-    return rows.map((row) => withoutNulls(row) as Action);
+        .collect(signal && { signal });
+      return await withParsedStatistics(
+        rows.map((row) => withoutNulls(row) as Action),
+        paths,
+        { tutti, signal },
+      );
+    });
   };
   const actions = await read(names.map((name) => logPath(root, name)));
   const sidecars = actions.flatMap(({ sidecar }) =>
@@ -166,11 +173,15 @@ const keySql = `coalesce(${["add", "remove"]
 /** Writes a version as a classic checkpoint. */
 export async function writeCheckpoint(snapshot: Snapshot, access: TableAccess): Promise<void> {
   const { root } = access;
-  const { version, protocol, checkpoint } = snapshot;
+  const { version, protocol, metadata, checkpoint, tail } = snapshot;
   const mayHaveSidecars =
     protocol.readerFeatures?.includes("v2Checkpoint") === true || checkpoint.names.some((name) => name.includes("-"));
-  const rowCount = await writeRows(snapshot, { isCopied: !mayHaveSidecars }, access).catch((thrown: unknown) => {
-    if (mayHaveSidecars || !mayBeDamage(thrown, access)) throw thrown;
+  // The previous checkpoint may have been written under other properties.
+  const mayHaveParsed =
+    !hasPlainStatistics(metadata) || tail.some((actions) => actions.some(({ metaData }) => metaData));
+  const isCopied = !mayHaveSidecars && !mayHaveParsed;
+  const rowCount = await writeRows(snapshot, { isCopied }, access).catch((thrown: unknown) => {
+    if (!isCopied || !mayBeDamage(thrown, access)) throw thrown;
     return writeRows(snapshot, { isCopied: false }, access);
   });
   if (rowCount === 0 || ((await readCheckpointHint(access))?.version ?? -1) > version) return;
@@ -205,8 +216,8 @@ async function writeRows(
     const sql = `FROM (FROM :fresh UNION ALL FROM :previous WHERE ${keySql} NOT IN (SELECT coalesce(${keySql}, '') FROM :fresh))
       WHERE (remove IS NULL OR remove.deletionTimestamp >= :oldestMs) AND domainMetadata.removed IS NOT TRUE`;
     const all = tutti.sql(`SELECT * ${sql}`, { fresh, previous, oldestMs: Date.now() - fileRetentionMsOf(metadata) });
-    return all.write
-      .mode("ignore")
+    return withWantedStatistics(all, Object.keys(addFields), metadata)
+      .write.mode("ignore")
       .parquet(logPath(root, classicName(version)), { singleFile: true, ...(signal && { signal }) });
   });
   return rowCount;

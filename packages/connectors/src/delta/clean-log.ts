@@ -3,7 +3,7 @@ import { commitTimeMs, listLog, logPath, type LogListing, type TableAccess } fro
 import type { Metadata } from "./actions.ts";
 import { readCheckpointFiles } from "./checkpoint.ts";
 import type { Snapshot } from "./snapshot.ts";
-import { hourMs, propertyOf } from "./table-properties.ts";
+import { cleansLog, logRetentionMsOf } from "./table-properties.ts";
 
 /** The oldest part of a log. It serves until it is removed, so that most checkpoints need no listing. */
 interface OldestPart {
@@ -17,9 +17,8 @@ const checkpointsMax = 1000;
 
 /** Removes the log before the last checkpoint that is older than the retention. Does nothing unless the table asks for it. */
 export async function cleanLog({ metadata }: Snapshot, access: TableAccess): Promise<void> {
-  const retentionMs = propertyOf(metadata, "logRetentionDuration");
-  if (!(propertyOf(metadata, "enableExpiredLogCleanup") ?? retentionMs !== undefined)) return;
-  const oldestMs = Date.now() - (retentionMs ?? 30 * 24 * hourMs);
+  if (!cleansLog(metadata)) return;
+  const oldestMs = Date.now() - logRetentionMsOf(metadata);
   const known = oldestParts.get(metadata);
   // Another cleanup must not work on the same lists.
   oldestParts.delete(metadata);

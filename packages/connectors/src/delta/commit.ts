@@ -7,7 +7,7 @@ import { checkConflicts, conflict, ownReadsOf, tableExists } from "./conflicts.t
 import { commitOf, isInLog } from "./delta-log.ts";
 import { commitPath } from "./log-files.ts";
 import type { Snapshot } from "./snapshot.ts";
-import { isBatchCommitted } from "./stream-batches.ts";
+import { isBatchCommitted, keptBatches } from "./stream-batches.ts";
 import { checkRemovable, checkWritable, protocolFor } from "./table-features.ts";
 import { propertyOf } from "./table-properties.ts";
 import { checkNewFiles, discardFiles, type Summary, type Transaction } from "./transaction.ts";
@@ -46,6 +46,9 @@ export async function commit<Metrics extends object>(
       if (base !== undefined && latest?.metadata.id !== base.metadata.id)
         throw conflict(root, "have removed the table");
       if (latest !== undefined) {
+        // The table may have been restored while the rows were written.
+        if (job.stream !== undefined && latest.stamp !== base?.stamp)
+          job.reportLastBatch?.((await keptBatches(latest, { root, signal, queryId: job.stream.queryId })).lastBatch);
         if (job.mode === "ignore" || (await isBatchCommitted(latest, job, root))) return nothing;
         if (job.mode === "errorIfExists") throw tableExists(root);
         checkWritable(latest, root);

@@ -73,8 +73,13 @@ export function isConflict(thrown: unknown): boolean {
 const conflictRetries = { attemptsMax: 10, firstDelayMs: 20, delayMsMax: 2000, isRetryable: isConflict };
 
 /** Starts a change again after a conflict. */
-export async function retryConflicts<T>(attempt: () => Promise<T>, signal: AbortSignal | undefined): Promise<T> {
-  return await retry(attempt, { ...conflictRetries, signal }).catch((thrown: unknown) => {
+export async function retryConflicts<T>(
+  attempt: (isLast: boolean) => Promise<T>,
+  signal: AbortSignal | undefined,
+): Promise<T> {
+  let attemptCount = 0;
+  const next = (): Promise<T> => attempt((attemptCount += 1) === conflictRetries.attemptsMax);
+  return await retry(next, { ...conflictRetries, signal }).catch((thrown: unknown) => {
     if (isConflict(thrown)) throwIfAborted(signal);
     throw thrown;
   });
@@ -96,9 +101,14 @@ export async function checkConflicts(transaction: Transaction, latest: Snapshot)
     if (latest.version !== base?.version) throw conflict(root, "have changed the table that it restores");
     return metadata;
   }
-  const someAfter = async (version: number, test: (action: Action) => boolean): Promise<boolean> => {
-    for (let next = version + 1; next <= latest.version; next += 1)
-      if ((await commitOf(latest, next, { root, signal: job.signal }))?.some(test) ?? true) return true;
+  const someAfter = async (
+    version: number,
+    test: (action: Action, commit: readonly Action[]) => boolean,
+  ): Promise<boolean> => {
+    for (let next = version + 1; next <= latest.version; next += 1) {
+      const commit = await commitOf(latest, next, { root, signal: job.signal });
+      if (commit?.some((action) => test(action, commit)) ?? true) return true;
+    }
     return false;
   };
   const isAppend = reads.length === 0 && removed.length === 0;
@@ -109,10 +119,17 @@ export async function checkConflicts(transaction: Transaction, latest: Snapshot)
     if (isStale) reportStaleRead(root, read);
   }
   const keys = new Set(removed.map(keyOf));
-  const collides = (action: Action): boolean =>
-    changesRows(action, reads) || (action.remove !== undefined && keys.has(keyOf(action.remove)));
-  if (!isAppend && (await someAfter(base?.version ?? -1, collides)))
+  const isLater = (action: Action, commit: readonly Action[]): boolean =>
+    transaction.precedesBlindAppends === true &&
+    action.add !== undefined &&
+    commit.find(({ commitInfo }) => commitInfo)?.commitInfo?.["isBlindAppend"] === true;
+  const collides = (action: Action, commit: readonly Action[]): boolean =>
+    (!isLater(action, commit) && changesRows(action, reads)) ||
+    (action.remove !== undefined && keys.has(keyOf(action.remove)));
+  if (!isAppend && (await someAfter(transaction.checkedVersion ?? base?.version ?? -1, collides)))
     throw conflict(root, "have changed the rows that it reads or replaces");
+  // If each try read all these commits again, a slow transaction would never be faster than a stream.
+  transaction.checkedVersion = latest.version;
   const rulesOf = (one: Metadata): unknown => [
     fieldsOf(one),
     one.partitionColumns,

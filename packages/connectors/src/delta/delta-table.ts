@@ -9,7 +9,7 @@ import { readDetail, type DeltaDetail } from "./detail.ts";
 import { readHistory, type DeltaHistoryEntry, type DeltaHistoryOptions } from "./history.ts";
 import { openTable } from "./open-table.ts";
 import { createOperations, type DeltaOperations } from "./delta-operations.ts";
-import { checkDeltaOptions, checkLatest, warnOfStreamOptions, type DeltaOptions } from "./delta-options.ts";
+import { checkDeltaOptions, checkLatest, checkMode, warnOfStreamOptions, type DeltaOptions } from "./delta-options.ts";
 import { describeToSpark } from "./spark/describe-to-spark.ts";
 import { keptBatches, warnOfRestore, type KeptBatches } from "./stream-batches.ts";
 import { DeltaStream } from "./table-stream.ts";
@@ -46,8 +46,6 @@ export function deltaTable(directory: string, options: DeltaOptions = {}): Delta
   const log = createDeltaLog(root);
   /** The restores that streams have found at their start. */
   const atStart = new Map<string, KeptBatches>();
-  const batchesOf = async (queryId: string, signal?: AbortSignal): Promise<KeptBatches> =>
-    await keptBatches(await log.latest(signal), { root, signal, queryId });
   return {
     ...createOperations(log, options),
     name: root,
@@ -71,8 +69,9 @@ export function deltaTable(directory: string, options: DeltaOptions = {}): Delta
       checkLatest(options);
       return new DeltaStream(log, options);
     },
+    reportsLastBatch: true,
     async lastBatch(queryId) {
-      const kept = await batchesOf(queryId);
+      const kept = await keptBatches(await log.latest(undefined), { root, signal: undefined, queryId });
       if (kept.restoreVersion !== undefined) atStart.set(queryId, kept);
       return kept.lastBatch;
     },
@@ -82,9 +81,14 @@ export function deltaTable(directory: string, options: DeltaOptions = {}): Delta
     async begin(job) {
       checkLatest(options);
       const { stream, mode, signal } = job;
-      if (stream !== undefined && mode === "append")
-        warnOfRestore(root, await batchesOf(stream.queryId, signal), atStart.get(stream.queryId));
-      return await beginWrite(log, job, options);
+      checkMode(root, mode, options);
+      const base = await log.latest(signal);
+      if (stream !== undefined) {
+        const kept = await keptBatches(base, { root, signal, queryId: stream.queryId });
+        if (mode === "append") warnOfRestore(root, kept, atStart.get(stream.queryId));
+        job.reportLastBatch?.(kept.lastBatch);
+      }
+      return await beginWrite({ log, job }, base, options);
     },
   };
 }

@@ -1,5 +1,9 @@
 import { timestamp, type DataType, type Schema, type WrittenTableFile } from "@tutti/dataset";
 import { microsOf } from "@tutti/dataset/tables";
+import { findByName } from "../shared/find-by-name.ts";
+import type { Metadata } from "./actions.ts";
+import { fieldsOf, partitionFieldsOf, type DeltaField } from "./delta-schema.ts";
+import { propertyOf } from "./table-properties.ts";
 
 /** The statistics of a file. Numbers are strings, because a double cannot hold every long. */
 export interface FileStatistics {
@@ -30,18 +34,34 @@ export function rowCountOf(json: string | undefined): number | undefined {
   return typeof count === "string" && /^\d+$/.test(count) ? Number(count) : undefined;
 }
 
-/** Delta's default for `delta.dataSkippingNumIndexedCols`. */
-const indexedColumnsMax = 32;
 /** Longer bounds are left out, so that the log stays small. */
 const boundLengthMax = 64;
 
-/** Returns the `stats` of a new file. */
+/** Delta's default for `delta.dataSkippingNumIndexedCols`. */
+const defaultIndexedCount = 32;
+
+/** Returns the columns for which new files get statistics. Nested fields get none, but count toward the table's limit, as in Delta. */
+export function indexedNamesOf(metadata: Metadata): readonly string[] {
+  const partitions = partitionFieldsOf(metadata);
+  const fields = fieldsOf(metadata).filter(({ name }) => findByName(partitions, name) === undefined);
+  const plain = fields.flatMap(({ name, type }) => (typeof type === "string" ? [name] : []));
+  const listed = propertyOf(metadata, "dataSkippingStatsColumns");
+  if (listed !== undefined) return plain.filter((name) => listed.some(([first]) => first === name.toLowerCase()));
+  const count = propertyOf(metadata, "dataSkippingNumIndexedCols");
+  if (count === undefined) return plain.slice(0, defaultIndexedCount);
+  const leavesOf = ({ type }: DeltaField): readonly unknown[] =>
+    typeof type !== "string" && type.type === "struct" ? type.fields.flatMap(leavesOf) : [type];
+  const owners = fields.flatMap((field) => leavesOf(field).map(() => field.name));
+  return owners.slice(0, count === -1 ? undefined : count).filter((name) => plain.includes(name));
+}
+
+/** Returns the `stats` of a new file, for these columns. */
 export function statisticsJson(
   { rowCount, statistics }: WrittenTableFile,
   columns: Schema,
   storedName: (name: string) => string,
 ): string {
-  const indexed = columns.filter(({ name }) => Object.hasOwn(statistics, name)).slice(0, indexedColumnsMax);
+  const indexed = columns.filter(({ name }) => Object.hasOwn(statistics, name));
   const objectOf = (key: "min" | "max" | "nullCount"): string => {
     const entries = indexed.flatMap(({ name, type }) => {
       const value = statistics[name]?.[key];

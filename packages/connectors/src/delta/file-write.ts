@@ -1,4 +1,12 @@
-import { DatasetError, type FileWrite, type RowCheck, type Schema, type WrittenTableFile } from "@tutti/dataset";
+import {
+  DatasetError,
+  type DataType,
+  type Field,
+  type FileWrite,
+  type RowCheck,
+  type Schema,
+  type WrittenTableFile,
+} from "@tutti/dataset";
 import { quoted } from "../shared/quoted.ts";
 import { findByName } from "../shared/find-by-name.ts";
 import type { AddFile, Metadata } from "./actions.ts";
@@ -11,19 +19,46 @@ import {
   storedAsOf,
   type DeltaField,
 } from "./delta-schema.ts";
-import { statisticsJson } from "./file-statistics.ts";
+import { indexedNamesOf, statisticsJson } from "./file-statistics.ts";
 import { constraintsOf } from "./table-properties.ts";
 
-export type FileLayout = Omit<FileWrite, "commit" | "abort"> & { readonly schema: Schema };
+export type FileLayout = Omit<FileWrite, "commit" | "abort"> & {
+  readonly schema: Schema;
+  /** The columns with statistics. */
+  readonly indexedNames: readonly string[];
+};
 
-/** Describes the data files of a table. */
+/** Describes the data files of a table. Throws `unsupported-type` if they cannot store its columns. */
 export function layoutOf(metadata: Metadata, root: string): FileLayout {
+  const schema = fieldsOf(metadata).map((field) => fieldOf(field, root));
+  const partitionBy = partitionFieldsOf(metadata).map(({ name }) => name);
+  const stored = schema.filter(({ name }) => !partitionBy.includes(name));
+  const lost = stored.every(isVoid) ? stored[0] : stored.find(({ type }) => !canOmitVoid(type));
+  if (lost !== undefined)
+    throw new DatasetError(
+      "unsupported-type",
+      `${root} cannot be written, because data files must omit the type void, without which they cannot store column ${JSON.stringify(lost.name)}; overwrite the table with overwriteSchema: true and another type`,
+    );
   return {
     directory: root,
-    schema: fieldsOf(metadata).map((field) => fieldOf(field, root)),
-    partitionBy: partitionFieldsOf(metadata).map(({ name }) => name),
+    schema,
+    partitionBy,
+    indexedNames: indexedNamesOf(metadata),
     storedAs: mappingModeOf(metadata) === "none" ? undefined : storedAsOf(metadata, "id"),
   };
+}
+
+function isVoid({ type }: Field): boolean {
+  return type.kind === "null";
+}
+
+/** False for `void` in an array or a map, and for a struct that has only such fields. See "Void Type" in Delta's protocol. */
+function canOmitVoid(type: DataType, isInCollection: boolean = false): boolean {
+  if (type.kind === "array") return canOmitVoid(type.element, true);
+  if (type.kind === "map") return canOmitVoid(type.key, true) && canOmitVoid(type.value, true);
+  if (type.kind !== "struct") return type.kind !== "null" || !isInCollection;
+  const hasOnlyVoid = type.fields.length > 0 && type.fields.every(isVoid);
+  return !hasOnlyVoid && type.fields.every((field) => canOmitVoid(field.type, isInCollection));
 }
 
 /** undefined: the column is not generated. */
@@ -76,7 +111,7 @@ export function rulesOf(metadata: Metadata, given: Schema): Required<Pick<FileWr
 const declaredTypeKey = "__CHAR_VARCHAR_TYPE_STRING";
 
 /** Returns the action for a new file. */
-export function addFileOf(file: WrittenTableFile, { schema, storedAs }: FileLayout): AddFile {
+export function addFileOf(file: WrittenTableFile, { schema, storedAs, indexedNames }: FileLayout): AddFile {
   const storedName = (name: string): string => storedAs?.([name])?.name ?? name;
   const values = Object.entries(file.constants).map(([name, text]) => {
     // A timestamp gets its zone, because Spark would read it in the zone of its session.
@@ -89,6 +124,10 @@ export function addFileOf(file: WrittenTableFile, { schema, storedAs }: FileLayo
     size: file.bytes,
     modificationTime: Date.now(),
     dataChange: true,
-    stats: statisticsJson(file, schema, storedName),
+    stats: statisticsJson(
+      file,
+      schema.filter(({ name }) => indexedNames.includes(name)),
+      storedName,
+    ),
   };
 }

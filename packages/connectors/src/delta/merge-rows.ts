@@ -1,4 +1,15 @@
-import { DatasetError, expr, lit, t, type Column, type DataFrame, type Row, type Schema } from "@tutti/dataset";
+import {
+  DatasetError,
+  expr,
+  lit,
+  t,
+  timestamp,
+  type Column,
+  type DataFrame,
+  type DataType,
+  type Row,
+  type Schema,
+} from "@tutti/dataset";
 import { quoted } from "../shared/quoted.ts";
 import { findByName } from "../shared/find-by-name.ts";
 import type { Metadata } from "./actions.ts";
@@ -125,6 +136,27 @@ export function allColumns(
   return Object.fromEntries(entries);
 }
 
+/** True if a comparison of two types orders the values of each as that type does. It does not for a string and a number. */
+function haveSameOrder(given: DataType, stored: DataType): boolean {
+  const numbers = ["byte", "short", "int", "long", "float", "double", "decimal"];
+  const others = ["boolean", "string", "date", "timestamp", "timestampNtz"];
+  return numbers.includes(given.kind)
+    ? numbers.includes(stored.kind)
+    : given.kind === stored.kind && others.includes(given.kind);
+}
+
+/** Returns SQL for a string from which `valueOfText` restores the exact value. The local time of a timestamp would be ambiguous. */
+function textSql(sql: string, type: DataType): string {
+  // Without the cast, a double that was inferred gives a warning when it becomes a string.
+  return `string(${type.kind === "timestamp" ? `unix_micros(${sql})` : type.kind === "double" ? `cast(${sql} as double)` : sql})`;
+}
+
+function valueOfText(text: string, type: DataType): Column<string> {
+  if (type.kind === "timestamp") return lit(timestamp(BigInt(text))) as Column<never>;
+  const wanted = type.kind === "decimal" ? t.decimal(type.precision, type.scale) : t[type.kind as "string"];
+  return lit(text).cast(wanted as typeof t.string);
+}
+
 /** Up to this many rows, keys are listed. With bounds, one old key among new ones would read all files between them. */
 const listedRowsMax = 1000;
 
@@ -137,32 +169,31 @@ async function keyConditions(
   const schema = await source.schema();
   const fields = fieldsOf(transaction.metadata);
   const bounded = key.flatMap((name) => {
-    const kinds = [
-      findByName(schema, name)?.type.kind,
-      dataTypeOf(findByName(fields, name)?.type ?? "void")?.kind,
-    ].join(" ");
-    const isExact = /^((int|long|short|byte|double) ?){2}$|^(string string|date date)$/.test(kinds);
-    return isExact ? [{ sql: quoted(name), type: kinds.split(" ")[0] ?? "" }] : [];
+    const given = findByName(schema, name)?.type;
+    const stored = dataTypeOf(findByName(fields, name)?.type ?? "void");
+    return given && stored && haveSameOrder(given, stored) ? [{ sql: quoted(name), type: given }] : [];
   });
   if (bounded.length === 0) return [];
-  const summarize = async (rows: DataFrame, listOf: (value: string) => string): Promise<Row | undefined> => {
+  const summarize = async (
+    rows: DataFrame,
+    listOf: (sql: string, type: DataType) => string,
+  ): Promise<Row | undefined> => {
     const items = bounded.map(({ sql, type }, index) => {
-      // Without the cast, a double that was inferred gives a warning when it becomes a string.
-      const list = listOf(type === "double" ? `cast(${sql} as double)` : sql);
+      const list = listOf(sql, type);
       return [`k${index}`, expr(`if(count(${sql}) = count(*), ${list}, null)`)] as const;
     });
     const summary = rows.agg(() => ({ ...Object.fromEntries(items), rowCount: expr("count(*)") }));
     return (await summary.collect(queryOptionsOf(transaction)))[0];
   };
-  const head = await summarize(source.limit(listedRowsMax + 1), (value) => `collect_set(string(${value}))`);
+  const head = await summarize(source.limit(listedRowsMax + 1), (sql, type) => `collect_set(${textSql(sql, type)})`);
   const isListed = Number(head?.["rowCount"]) <= listedRowsMax;
   const row = isListed
     ? head
-    : await summarize(source, (value) => `array(string(min(${value})), string(max(${value})))`);
+    : await summarize(source, (sql, type) => `array(${textSql(`min(${sql})`, type)}, ${textSql(`max(${sql})`, type)})`);
   return bounded.flatMap(({ sql, type }, index) => {
     const strings = row?.[`k${index}`] as readonly string[] | null;
     if (strings === null) return [];
-    const values = strings.map((text) => lit(text).cast(t[type as "string"]));
+    const values = strings.map((text) => valueOfText(text, type));
     const column = expr<string>(sql);
     // Without rows any condition is right, and this one skips files.
     if (values.length === 0) return [column.isNull()];

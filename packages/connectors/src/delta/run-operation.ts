@@ -7,6 +7,7 @@ import { notATable, type DeltaLog } from "./delta-log.ts";
 import type { DeltaCommit } from "./operation-options.ts";
 import { beginChange, deltaJar, type SparkChange } from "./spark/spark-change.ts";
 import { checkWritable } from "./table-features.ts";
+import { isSerializable } from "./table-properties.ts";
 import { createTransaction, type Operation, type Summary, type Transaction } from "./transaction.ts";
 
 /** Commits a transaction, and then does the maintenance that is due. */
@@ -36,11 +37,15 @@ export async function repeatTransaction<Metrics extends object>(
     checkWritable(base, log.root);
     return createTransaction(operation, { base, metadata: base.metadata });
   };
-  const attempt = async (): Promise<DeltaCommit & Metrics> => {
+  const attempt = async (isLast: boolean): Promise<DeltaCommit & Metrics> => {
     const transaction = prepared.pop() ?? (await begin());
-    const { version = transaction.base?.version ?? 0, metrics } = await runTransaction(transaction, () =>
-      plan(transaction),
-    );
+    const { version = transaction.base?.version ?? 0, metrics } = await runTransaction(transaction, async () => {
+      const summary = await plan(transaction);
+      // Earlier attempts try to include the appended rows.
+      transaction.precedesBlindAppends =
+        isLast && ["DELETE", "UPDATE"].includes(summary.name) && !isSerializable(transaction.metadata);
+      return summary;
+    });
     return { version, ...metrics };
   };
   return await retryConflicts(attempt, signal);

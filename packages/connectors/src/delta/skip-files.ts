@@ -1,5 +1,5 @@
 import type { DataType, TableFilter } from "@tutti/dataset";
-import { constantRange, keyOfText, mayMeet, type ValueRange } from "@tutti/dataset/tables";
+import { constantRange, keyOfText, mayMeet, type RangeKey, type ValueRange } from "@tutti/dataset/tables";
 import type { AddFile } from "./actions.ts";
 import { parseStatistics, type FileStatistics } from "./file-statistics.ts";
 
@@ -28,10 +28,21 @@ export function mayMatch(
   });
 }
 
-function storedRange(statistics: FileStatistics, { storedName, type }: SkippingColumn): ValueRange {
+/** A double tells all decimals of this many digits apart. Longer ones are compared as doubles, with a margin. */
+const doubleDigits = 15;
+
+function movedBy(bound: RangeKey | undefined, sign: 1 | -1): number | undefined {
+  return typeof bound === "number"
+    ? bound + sign * (Math.abs(bound) * 10 ** (2 - doubleDigits) + Number.MIN_VALUE)
+    : undefined;
+}
+
+function storedRange(statistics: FileStatistics, { storedName, type: declared }: SkippingColumn): ValueRange {
+  const isLongDecimal = declared.kind === "decimal" && declared.precision > doubleDigits;
+  const type: DataType = isLongDecimal ? { kind: "double" } : declared;
   const [min, max] = [statistics.minValues, statistics.maxValues].map((bounds) => {
     const text = bounds?.[storedName];
-    return typeof text === "string" ? keyOfText(text, type) : undefined;
+    return typeof text === "string" || typeof text === "boolean" ? keyOfText(String(text), type) : undefined;
   });
   const nullCount = statistics.nullCount?.[storedName];
   const nulls = {
@@ -40,6 +51,7 @@ function storedRange(statistics: FileStatistics, { storedName, type }: SkippingC
     mayHaveValue: typeof nullCount !== "string" || nullCount !== statistics.numRecords,
     isConstant: false,
   };
+  if (isLongDecimal) return { ...nulls, min: movedBy(min, -1), max: movedBy(max, 1) };
   switch (type.kind) {
     case "float":
     case "double":

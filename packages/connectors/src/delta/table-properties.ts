@@ -47,15 +47,41 @@ const duration: Form<number> = {
   },
 };
 
+const columnCount: Form<number> = {
+  wanted: "a non-negative integer, or -1 for all columns",
+  parse: (text) => (/^(\d+|-1)$/.test(text) ? Number(text) : undefined),
+};
+const namePart = "`(?:[^`]|``)+`|[^\\s.,`]+";
+const columnName = `(?:${namePart})(?:\\.(?:${namePart}))*`;
+const columnNames: Form<readonly (readonly string[])[]> = {
+  wanted: "names of columns, separated by commas",
+  parse(text) {
+    if (!new RegExp(`^(${columnName}(\\s*,\\s*${columnName})*)?$`).test(text)) return undefined;
+    const plain = (part: string): string => part.replace(/^`(.*)`$/s, "$1").replaceAll("``", "`");
+    const names = text.match(new RegExp(columnName, "g")) ?? [];
+    return names.map((name) => (name.match(new RegExp(namePart, "g")) ?? []).map(plain));
+  },
+};
+const isolationLevel: Form<string> = {
+  wanted: "Serializable or WriteSerializable",
+  parse: (text) => (["serializable", "writeserializable"].includes(text) ? text : undefined),
+};
+
 /** The properties that this package applies, without `delta.`. Durations are in milliseconds, and sizes in bytes. */
 interface Properties {
   readonly appendOnly: boolean;
   readonly "autoOptimize.autoCompact": boolean;
+  readonly "checkpoint.writeStatsAsJson": boolean;
+  readonly "checkpoint.writeStatsAsStruct": boolean;
   readonly checkpointInterval: number;
+  readonly dataSkippingNumIndexedCols: number;
+  /** The parts of each name, in lowercase. */
+  readonly dataSkippingStatsColumns: readonly (readonly string[])[];
   readonly deletedFileRetentionDuration: number;
   readonly enableChangeDataFeed: boolean;
   readonly enableExpiredLogCleanup: boolean;
   readonly enableInCommitTimestamps: boolean;
+  readonly isolationLevel: string;
   readonly logRetentionDuration: number;
   readonly targetFileSize: number;
 }
@@ -63,11 +89,16 @@ interface Properties {
 export const propertyForms: { readonly [Name in keyof Properties]: Form<Properties[Name]> } = {
   appendOnly: flag,
   "autoOptimize.autoCompact": { ...flag, parse: (text) => ["auto", "legacy"].includes(text) || flag.parse(text) },
+  "checkpoint.writeStatsAsJson": flag,
+  "checkpoint.writeStatsAsStruct": flag,
   checkpointInterval: count,
+  dataSkippingNumIndexedCols: columnCount,
+  dataSkippingStatsColumns: columnNames,
   deletedFileRetentionDuration: duration,
   enableChangeDataFeed: flag,
   enableExpiredLogCleanup: flag,
   enableInCommitTimestamps: flag,
+  isolationLevel,
   logRetentionDuration: duration,
   targetFileSize: size,
 };
@@ -91,6 +122,20 @@ export function propertyOf<Name extends keyof Properties>(
 /** Returns how long removed files stay available to readers of older versions. */
 export function fileRetentionMsOf(metadata: Metadata): number {
   return propertyOf(metadata, "deletedFileRetentionDuration") ?? 168 * hourMs;
+}
+
+export function logRetentionMsOf(metadata: Metadata): number {
+  return propertyOf(metadata, "logRetentionDuration") ?? 30 * 24 * hourMs;
+}
+
+/** True if writers remove the expired part of the log. Unlike in Spark, a table must ask for that, because programs may read old versions. */
+export function cleansLog(metadata: Metadata): boolean {
+  return propertyOf(metadata, "enableExpiredLogCleanup") ?? propertyOf(metadata, "logRetentionDuration") !== undefined;
+}
+
+/** True if the table asks that all commits take effect in the order of the log. Other writers may know further levels. */
+export function isSerializable({ configuration }: Metadata): boolean {
+  return configuration?.["delta.isolationLevel"]?.trim().toLowerCase() === "serializable";
 }
 
 /** Returns the names and conditions of the `CHECK` constraints. */

@@ -1,11 +1,15 @@
 import { createHash } from "node:crypto";
-import { DatasetError, type TableStream } from "@tutti/dataset";
-import type { AddFile } from "./actions.ts";
+import { isDeepStrictEqual } from "node:util";
+import { DatasetError, type OpenTable, type Schema, type TableStream } from "@tutti/dataset";
+import { storage } from "@tutti/dataset/tables";
+import type { AddFile, Metadata } from "./actions.ts";
 import { commitOf, notATable, type DeltaLog } from "./delta-log.ts";
 import type { DeltaOptions } from "./delta-options.ts";
-import { mappingModeOf, partitionFieldsOf, storedNameOf } from "./delta-schema.ts";
+import { pathOfUri } from "./log-files.ts";
 import { openFiles } from "./scan-files.ts";
+import { operationWithRows, skipReporter } from "./skipped-commits.ts";
 import { keyOf, type Snapshot } from "./snapshot.ts";
+import { metadataToRead } from "./stream-columns.ts";
 import { checkReadable } from "./table-features.ts";
 
 /** A position in a table. Checkpoints of streams store it. */
@@ -31,6 +35,17 @@ function lastVersionOf({ version, fileCount }: DeltaOffset): number {
   return fileCount > 0 ? version : version - 1;
 }
 
+/** A version as a stream sees it. */
+interface StreamVersion {
+  readonly version: number;
+  /** undefined: the version changes or removes rows. */
+  readonly files: readonly AddFile[] | undefined;
+  /** The operation, if skipping the version loses rows. */
+  readonly lossyOperation?: string | undefined;
+  /** undefined: the version keeps the metadata of the previous one. */
+  readonly metadata: Metadata | undefined;
+}
+
 /** Reads the rows of a table, and then those of each append. */
 export class DeltaStream implements TableStream<DeltaOffset> {
   readonly #log: DeltaLog;
@@ -38,14 +53,18 @@ export class DeltaStream implements TableStream<DeltaOffset> {
   #start: DeltaOffset | undefined;
   #lastVersion: number = -1;
   #versionMax: number = Infinity;
-  /** The last result of `#filesAt`, because a large version has many batches. */
-  #known: { readonly version: number; readonly files: readonly AddFile[] } | undefined;
+  /** The last result of `#versionAt`, because a large version has many batches. */
+  #known: StreamVersion | undefined;
+  /** The metadata at the last version that was read. */
+  #lastRead: { readonly version: number; readonly metadata: Metadata } | undefined;
+  readonly #reportSkip: ReturnType<typeof skipReporter>;
   /** The last comparison of `#continues`, so that an idle stream reads no commit. */
   #compared: string | undefined;
 
   constructor(log: DeltaLog, options: DeltaOptions) {
     this.#log = log;
     this.#options = options;
+    this.#reportSkip = skipReporter(log.root);
   }
 
   async ownsOffset(offset: unknown): Promise<boolean> {
@@ -69,16 +88,19 @@ export class DeltaStream implements TableStream<DeltaOffset> {
     this.#lastVersion = Math.min(snapshot.version, this.#versionMax);
     let end = from;
     for (let left = this.#options.filesPerBatch ?? 1000; left > 0 && end.version <= this.#lastVersion;) {
-      const files = await this.#filesAt(end, snapshot);
+      const { files, metadata, lossyOperation } = await this.#versionAt(end, snapshot);
+      // The rows before a change of the columns may need another program than those after it.
+      if (metadata !== undefined && end !== from) break;
       if (files === undefined && this.#options.skipChangeCommits !== true) {
         // The rows before the change are delivered first.
         if (end !== from) break;
         const what = `version ${end.version} of ${this.#log.root} has changed or removed rows, but a stream reads only appends`;
         throw new DatasetError(
           "unreadable",
-          `${what}; pass skipChangeCommits: true to skip such versions, or start with a new checkpoint`,
+          `${what}; to skip such versions, read it with schema(…).from(deltaTable(${JSON.stringify(this.#log.root)}, { skipChangeCommits: true })), or start with a new checkpoint`,
         );
       }
+      if (lossyOperation !== undefined) this.#reportSkip(end.version, lossyOperation);
       const rest = (files?.length ?? 0) - end.fileCount;
       end =
         rest > left ? { ...end, fileCount: end.fileCount + left } : { ...end, version: end.version + 1, fileCount: 0 };
@@ -88,29 +110,43 @@ export class DeltaStream implements TableStream<DeltaOffset> {
     return end === after ? undefined : { ...end, commit: await this.#commitAt(end, snapshot) };
   }
 
-  async read(after: DeltaOffset | undefined, upTo: DeltaOffset): ReturnType<TableStream["read"]> {
+  async read(after: DeltaOffset | undefined, upTo: DeltaOffset, columns?: Schema): ReturnType<TableStream["read"]> {
     const { root } = this.#log;
     const snapshot = await this.#snapshot(upTo);
     const from = after ?? { version: upTo.start, fileCount: 0 };
     const parts: (readonly AddFile[])[] = [];
-    for (let { version } = from; version < upTo.version + Math.sign(upTo.fileCount); version += 1) {
-      const all = (await this.#filesAt({ ...upTo, version }, snapshot)) ?? [];
-      parts.push(
-        all.slice(version === from.version ? from.fileCount : 0, version === upTo.version ? upTo.fileCount : undefined),
-      );
+    // A batch of an earlier release can span a change of the metadata.
+    const forms = new Map<Metadata, Metadata>();
+    for (let { version } = from; version <= lastVersionOf(upTo); version += 1) {
+      const found = await this.#versionAt({ ...upTo, version }, snapshot);
+      const earlier = await this.#metadataAt(found, snapshot);
+      this.#lastRead = { version, metadata: earlier };
+      const first = version === from.version ? from.fileCount : 0;
+      const files = found.files?.slice(first, version === upTo.version ? upTo.fileCount : undefined) ?? [];
+      if (files.length === 0) continue;
+      parts.push(files);
+      if (!forms.has(earlier))
+        forms.set(earlier, metadataToRead({ root, version, earlier, latest: snapshot.metadata }, columns));
     }
-    const files = parts.flat();
-    const { metadata, version } = snapshot;
-    const names = partitionFieldsOf(metadata)
-      .map((field) => storedNameOf(field, mappingModeOf(metadata)).name)
-      .sort()
-      .join();
-    if (files.some(({ partitionValues }) => Object.keys(partitionValues).sort().join() !== names))
+    const [metadata, ...others] = forms.values();
+    if (others.some((other) => !isDeepStrictEqual(other, metadata)))
       throw new DatasetError(
         "schema-mismatch",
-        `the partition columns of ${root} have changed; start the stream with a new checkpoint`,
+        `the columns or the partition columns of ${root} change within an interrupted batch; start with a new checkpoint and startingVersion: ${from.version}`,
       );
-    return { name: root, open: () => openFiles({ root, metadata, version, files: () => files }) };
+    const files = parts.flat();
+    const table = openFiles({
+      root,
+      metadata: metadata ?? snapshot.metadata,
+      version: snapshot.version,
+      files: () => files,
+    });
+    // A batch without files fits any columns.
+    const open = (): OpenTable => ({
+      ...(metadata === undefined && columns !== undefined ? { schema: columns, scan: () => ({ files: [] }) } : table),
+      isOutdated: () => checkNotVacuumed(root, files, upTo),
+    });
+    return { name: root, open };
   }
 
   /** The files of one version have no order, so the watermark waits for all of them. */
@@ -175,17 +211,14 @@ export class DeltaStream implements TableStream<DeltaOffset> {
     return createHash("sha256").update(JSON.stringify(parts)).digest("hex").slice(0, 16);
   }
 
-  /** undefined: the version changes or removes rows. */
-  async #filesAt(
-    { version, start, hasSnapshot }: DeltaOffset,
-    latest: Snapshot,
-  ): Promise<readonly AddFile[] | undefined> {
+  async #versionAt({ version, start, hasSnapshot }: DeltaOffset, latest: Snapshot): Promise<StreamVersion> {
     const log = this.#log;
-    if (this.#known?.version === version) return this.#known.files;
+    if (this.#known?.version === version) return this.#known;
     if (hasSnapshot && version === start) {
-      const all = await log.filesOf(await log.snapshot({ version, signal: undefined }), undefined);
-      return (this.#known = { version, files: all.toSorted((left, right) => (keyOf(left) < keyOf(right) ? -1 : 1)) })
-        .files;
+      const snapshot = await log.snapshot({ version, signal: undefined });
+      const all = await log.filesOf(snapshot, undefined);
+      const files = all.toSorted((left, right) => (keyOf(left) < keyOf(right) ? -1 : 1));
+      return (this.#known = { version, files, metadata: snapshot?.metadata });
     }
     const actions = await commitOf(latest, version, { root: log.root, signal: undefined });
     if (actions === undefined)
@@ -193,8 +226,43 @@ export class DeltaStream implements TableStream<DeltaOffset> {
         "not-found",
         `the log of ${log.root} lacks commit ${version}, which the stream has not read; start with a new checkpoint`,
       );
-    if (actions.some(({ remove }) => remove?.dataChange)) return undefined;
-    return (this.#known = { version, files: actions.flatMap(({ add }) => (add?.dataChange === true ? [add] : [])) })
-      .files;
+    const metadata = actions.findLast(({ metaData }) => metaData)?.metaData;
+    if (actions.some(({ remove }) => remove?.dataChange))
+      return { version, files: undefined, metadata, lossyOperation: operationWithRows(actions) };
+    const files = actions.flatMap(({ add }) => (add?.dataChange === true ? [add] : []));
+    return (this.#known = { version, files, metadata });
   }
+
+  /** Returns the metadata under which a version was written. Only the first batch of a run may have to look it up. */
+  async #metadataAt({ version, metadata }: StreamVersion, latest: Snapshot): Promise<Metadata> {
+    if (metadata !== undefined) return metadata;
+    const last = this.#lastRead;
+    if (last !== undefined && (last.version === version || last.version === version - 1)) return last.metadata;
+    if (version === latest.version) return latest.metadata;
+    try {
+      return ((await this.#log.snapshot({ version, signal: undefined })) ?? latest).metadata;
+    } catch (thrown) {
+      if ((thrown as DatasetError).code !== "not-found") throw thrown;
+      // A cleanup of the log may have removed the checkpoint before this version.
+      for (let later = version + 1; later <= latest.version; later += 1) {
+        const actions = await commitOf(latest, later, { root: this.#log.root, signal: undefined });
+        if (actions?.some(({ metaData }) => metaData) ?? true) throw thrown;
+      }
+      return latest.metadata;
+    }
+  }
+}
+
+/** Throws with the cause and the remedies if a file of a batch is missing. */
+async function checkNotVacuumed(root: string, files: readonly AddFile[], upTo: DeltaOffset): Promise<false> {
+  for (const { path } of files) {
+    if ((await storage.stat(pathOfUri(root, path))) !== undefined) continue;
+    throw new DatasetError(
+      "not-found",
+      `the table's data file ${pathOfUri(root, path)} does not exist, probably because a vacuum has removed it before the stream read it; ` +
+        `start with a new checkpoint, which reads the whole table again, or with a new checkpoint and startingVersion: ${lastVersionOf(upTo) + 1}, which skips this batch; ` +
+        "to prevent this, keep delta.deletedFileRetentionDuration longer than any stop of the stream",
+    );
+  }
+  return false;
 }

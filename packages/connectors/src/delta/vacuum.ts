@@ -1,20 +1,21 @@
 import path from "node:path";
 import { unescape } from "node:querystring";
-import { storage, throwIfAborted } from "@tutti/dataset/tables";
+import { removeIfEmpty, storage, throwIfAborted } from "@tutti/dataset/tables";
 import { inParallel, warnOnce } from "@tutti/stdx";
 import { invalidArgument } from "../shared/check-store-options.ts";
 import type { AddFile, RemoveFile } from "./actions.ts";
 import { readCheckpoint } from "./checkpoint.ts";
 import { fileOfVector } from "./deletion-vector.ts";
 import { commitOf, notATable } from "./delta-log.ts";
+import { warnOfLargeLog } from "./large-log.ts";
 import { commitTimeMs, pathOfUri, type TableAccess } from "./log-files.ts";
 import type { DeltaVacuumOptions } from "./operation-options.ts";
-import type { Snapshot } from "./snapshot.ts";
+import { bytesOf, type Snapshot } from "./snapshot.ts";
 import { checkWritable } from "./table-features.ts";
 import { fileRetentionMsOf, hourMs } from "./table-properties.ts";
 import type { Operation } from "./transaction.ts";
 
-/** Removes the files that no version within the retention needs. Returns their names, relative to the table. */
+/** Removes the files that no version within the retention needs, and empty partition folders. Returns the names of the files, relative to the table. */
 export async function vacuum(
   { log, job: { signal, beginChange }, onProgress }: Operation,
   options: DeltaVacuumOptions,
@@ -34,7 +35,8 @@ export async function vacuum(
     );
   }
   const oldestMs = startMs - retentionMs;
-  const names = await listFiles("", access);
+  const folders: string[] = [];
+  const names = await listFiles("", folders, access);
   // The snapshot follows the listing, so that it has the files that were committed meanwhile.
   const snapshot = await log.snapshot({ signal });
   if (snapshot === undefined) throw notATable(root);
@@ -51,6 +53,9 @@ export async function vacuum(
   }
   const isNeeded = testOf([...live, ...removed], root, names);
   const unused = names.filter((name) => !isNeeded(name));
+  await warnOfLargeLog(snapshot, bytesOf(live), access);
+  // Removing a file changes the time of its folder.
+  const oldFolders = dryRun ? [] : await olderThan(oldestMs, withoutFiles(folders, names.filter(isNeeded)), access);
   let doneCount = 0;
   const expired = await inParallel(unused, async (name) => {
     throwIfAborted(signal);
@@ -66,7 +71,31 @@ export async function vacuum(
       onProgress?.({ share: doneCount / unused.length, rowsDone: doneCount, rowsTotal: unused.length });
     return isExpired ? [name] : [];
   });
+  const young = unused.filter((_, index) => expired[index]?.length === 0);
+  for (const folder of withoutFiles(oldFolders, young)) {
+    beginChange?.();
+    await removeIfEmpty(storage.join(root, folder), { signal });
+  }
   return expired.flat();
+}
+
+/** Returns the folders that have none of these files, at any depth. */
+function withoutFiles(folders: readonly string[], files: readonly string[]): readonly string[] {
+  const used = new Set<string>();
+  for (const file of files)
+    for (let folder = path.posix.dirname(file); !used.has(folder); folder = path.posix.dirname(folder))
+      used.add(folder);
+  return folders.filter((folder) => !used.has(folder));
+}
+
+/** A writer may be about to use a younger folder. */
+async function olderThan(
+  oldestMs: number,
+  folders: readonly string[],
+  { root, signal }: TableAccess,
+): Promise<readonly string[]> {
+  const statuses = await inParallel(folders, (folder) => storage.stat(storage.join(root, folder), { signal }));
+  return folders.filter((_, index) => Math.floor(statuses[index]?.modifiedMs ?? Infinity) <= oldestMs);
 }
 
 /** Checkpoints have no checksum. If a name in one is damaged, the real file looks unused. */
@@ -84,8 +113,8 @@ async function findMissing(
   return undefined;
 }
 
-/** Skips hidden names, links, and other tables within the directory. */
-async function listFiles(prefix: string, access: TableAccess): Promise<readonly string[]> {
+/** Skips hidden names, links, and other tables within the directory. Adds the partition folders to `folders`, the inner ones first. */
+async function listFiles(prefix: string, folders: string[], access: TableAccess): Promise<readonly string[]> {
   const { root, signal } = access;
   throwIfAborted(signal);
   const entries = await storage.list(storage.join(root, prefix), { signal });
@@ -94,7 +123,9 @@ async function listFiles(prefix: string, access: TableAccess): Promise<readonly 
   for (const { name, kind } of entries) {
     if (/^[_.]/.test(name) && !(kind === "directory" && /^_(change_data$|.*=)/.test(name))) continue;
     if (kind === "file") found.push([prefix + name]);
-    if (kind === "directory") found.push(await listFiles(`${prefix}${name}/`, access));
+    if (kind !== "directory") continue;
+    found.push(await listFiles(`${prefix}${name}/`, folders, access));
+    if (name.includes("=")) folders.push(prefix + name);
   }
   return found.flat();
 }

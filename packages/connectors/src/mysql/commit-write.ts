@@ -95,7 +95,8 @@ async function createTables(session: Session, plan: PlannedWrite): Promise<boole
 async function runStatements(session: Session, plan: PlannedWrite, spools: readonly RowSpool[]): Promise<void> {
   const { table, job, key } = plan;
   await session.query("START TRANSACTION");
-  if (job.stream !== undefined && !(await claimBatch(session, table, job.stream))) return;
+  const { stream, reportLastBatch } = job;
+  if (stream !== undefined && !(await claimBatch(session, table, { ...stream, reportLastBatch }))) return;
   if (job.mode === "overwrite" || key.length > 0) await checkReads(session, plan);
   // The table may have changed while the rows were computed.
   await checkTarget(session, plan);

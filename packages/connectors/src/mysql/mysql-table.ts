@@ -53,6 +53,7 @@ export function mysqlTable(options: MysqlOptions): MysqlTable {
     isUpsert: checked.upsertKey.length > 0,
     spark: { jar: jdbcJar, open: (opening) => openOnSpark(checked, opening) },
     open: (opening) => openTable(checked, opening),
+    reportsLastBatch: true,
     lastBatch,
     hasBatches: async () => (await lastBatch()) !== undefined,
     begin: (job) => beginWrite(checked, job),

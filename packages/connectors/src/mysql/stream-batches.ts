@@ -40,13 +40,15 @@ export async function createBatchTable(session: Session, target: TableName): Pro
 export async function claimBatch(
   { query }: Session,
   target: TableName,
-  { queryId, batch }: NonNullable<WriteJob["stream"]>,
+  { queryId, batch, reportLastBatch }: NonNullable<WriteJob["stream"]> & Pick<WriteJob, "reportLastBatch">,
 ): Promise<boolean> {
   const { sql } = batchTableOf(target);
   const condition = conditionOf(target, queryId);
   const row = hexLiteral([target.name, queryId, -1]);
   await query(`INSERT INTO ${sql} (target, query_id, batch) VALUES (${row}) ON DUPLICATE KEY UPDATE batch = batch`);
   const [last] = await query<[{ batch: number }]>(`SELECT batch FROM ${sql} WHERE ${condition} FOR UPDATE`);
+  // After a failover, the commit can reach another server than the start of the write did.
+  reportLastBatch?.(last.batch);
   if (isBatchWritten(batch, last.batch)) return false;
   await query(`UPDATE ${sql} SET batch = ${batch} WHERE ${condition}`);
   return true;

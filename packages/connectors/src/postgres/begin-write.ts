@@ -81,8 +81,8 @@ async function findTarget(session: Session, options: CheckedOptions): Promise<Ta
 async function planWrite(session: Session, options: CheckedOptions, job: WriteJob): Promise<PreparedWrite | undefined> {
   const { name, upsertKey = [] } = options;
   const { relation, ...place } = await findTarget(session, options);
-  const exists = relation !== undefined;
-  if (!(await hasRowsToWrite(job, { name, exists, lastBatchOf: (id) => lastBatchOf(session, place, id) })))
+  const table = { name, exists: relation !== undefined, id: relation && String(relation.oid) };
+  if (!(await hasRowsToWrite(job, { ...table, lastBatchOf: (id) => lastBatchOf(session, place, id) })))
     return undefined;
   const existing = relation && (await columnsOfRelation(session, relation));
   const columns = job.schema.map((field): WrittenColumn =>

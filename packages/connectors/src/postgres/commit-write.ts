@@ -74,14 +74,18 @@ async function runStatements(
   plan: PlannedWrite,
   { insert, finish }: CommitSteps,
 ): Promise<TransactionId | undefined> {
-  const { stream } = plan.job;
+  const { stream, reportLastBatch } = plan.job;
   await session.query("BEGIN ISOLATION LEVEL READ COMMITTED");
-  if ((stream === undefined || (await claimBatch(session, plan, stream))) && (await prepareTarget(session, plan)))
-    await insert(session);
+  const lastBatch = stream && (await claimBatch(session, plan, stream));
+  if ((stream === undefined || lastBatch !== undefined) && (await prepareTarget(session, plan))) await insert(session);
   await finish?.(session);
   // Deferred constraints may wait for locks, and the signal cannot end a `COMMIT`.
   await session.query("SET CONSTRAINTS ALL IMMEDIATE");
-  return (await session.query<TransactionId>(`SELECT pg_current_xact_id()::text AS id, ${epochSql}`)).rows[0];
+  const sql = `SELECT pg_current_xact_id()::text AS id, ${epochSql}, to_regclass($1)::oid::text AS "tableId"`;
+  const [row] = (await session.query<TransactionId & { readonly tableId: string }>(sql, [plan.target])).rows;
+  // After a failover, the commit can reach another server than the start of the write did.
+  if (lastBatch !== undefined) reportLastBatch?.(lastBatch, row?.tableId);
+  return row;
 }
 
 /** Asks the server for the result of a `COMMIT` that has failed or got no response. */

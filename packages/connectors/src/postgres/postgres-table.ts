@@ -38,6 +38,7 @@ export function postgresTable(options: PostgresOptions): PostgresTable {
       write: (job, writer) => writeOnSpark(checked, job, writer),
     },
     open: (opening) => openTable(checked, opening),
+    reportsLastBatch: true,
     lastBatch: (queryId) => readLastBatch(checked, queryId),
     hasBatches: async () => (await readLastBatch(checked, null)) !== undefined,
     begin: (job) => beginWrite(checked, job),

@@ -43,12 +43,12 @@ export async function lastBatchOf(
   return row && Number(row.batch);
 }
 
-/** Records the batch of a stream. Returns false if another run of the query has committed it. */
+/** Records the batch of a stream. Returns the batch before it, or -1. undefined: another run of the query has committed it. */
 export async function claimBatch(
   session: Session,
   place: StreamTarget,
   { queryId, batch }: { readonly queryId: string; readonly batch: number },
-): Promise<boolean> {
+): Promise<number | undefined> {
   const table = await findBatchTable(session, place);
   const shared = `${place.stagingSchema}.${sharedName}`;
   try {
@@ -57,12 +57,16 @@ export async function claimBatch(
         "TUTTI_REPEATED_DATA",
         `the role has no rights on ${shared}, and uses ${table.sql}; a stream that changes its role may repeat a batch`,
       );
-    const { rowCount } = await session.query(
+    // The subquery sees the table as it was before the statement.
+    const {
+      rows: [row],
+    } = await session.query<{ readonly previous: string | null }>(
       `INSERT INTO ${table.sql} AS known VALUES ($1, $2, $3)
-       ON CONFLICT (query_id, target) DO UPDATE SET batch = excluded.batch WHERE known.batch < excluded.batch`,
+       ON CONFLICT (query_id, target) DO UPDATE SET batch = excluded.batch WHERE known.batch < excluded.batch
+       RETURNING (SELECT batch FROM ${table.sql} WHERE query_id = $1 AND target = $2) AS previous`,
       [queryId, place.target, batch],
     );
-    return rowCount === 1;
+    return row && Number(row.previous ?? -1);
   } catch (thrown) {
     if ((thrown as DatasetError).code !== "not-authorized") throw thrown;
     const sql = `CREATE TABLE IF NOT EXISTS ${shared} (${columns.join(", ")}); GRANT SELECT, INSERT, UPDATE ON ${shared} TO the_role`;

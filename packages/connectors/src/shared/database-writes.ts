@@ -23,14 +23,23 @@ export function checkWriteJob<Table>(caller: string, table: Table | undefined, j
 interface WrittenTable {
   readonly name: string;
   readonly exists: boolean;
+  /** See `WriteJob.reportLastBatch`. undefined: the database has no such ids. */
+  readonly id?: string | undefined;
   readonly lastBatchOf: (queryId: string) => Promise<number | undefined>;
 }
 
 /** False if the mode ignores the table, or if it has this batch of a stream. Throws if the mode forbids the table. */
-export async function hasRowsToWrite({ mode, stream }: WriteJob, table: WrittenTable): Promise<boolean> {
+export async function hasRowsToWrite(
+  { mode, stream, reportLastBatch }: WriteJob,
+  table: WrittenTable,
+): Promise<boolean> {
   if (table.exists && mode === "ignore") return false;
   if (table.exists && mode === "errorIfExists") throw tableExists(table.name);
-  return stream === undefined || !isBatchWritten(stream.batch, (await table.lastBatchOf(stream.queryId)) ?? -1);
+  if (stream === undefined) return true;
+  const lastBatch = await table.lastBatchOf(stream.queryId);
+  // The record of a batch outlives its table.
+  reportLastBatch?.(table.exists ? lastBatch : undefined, table.id);
+  return !isBatchWritten(stream.batch, lastBatch ?? -1);
 }
 
 export const transactionRetries = { attemptsMax: 10, firstDelayMs: 20, delayMsMax: 1000 } as const;

@@ -1,5 +1,6 @@
 import { deepStrictEqual, ok, rejects, strictEqual } from "node:assert";
 import { existsSync, globSync, utimesSync, writeFileSync } from "node:fs";
+import { expr } from "@tutti/dataset";
 import { deltaTable, type DeltaTable } from "../../src/delta/index.ts";
 import { commitPath } from "../../src/delta/log-files.ts";
 import type { DeltaTrial } from "./start-judge.ts";
@@ -79,6 +80,75 @@ export async function checkUpkeep({ tutti, check, python, newPath }: DeltaTrial)
       await python("result = [len(ids(path, version=v)) for v in range(2, 7)]", { path }),
       [2, 3, 4, 4, 5],
     );
+  });
+  await check("checkpoints keep typed statistics, and have the forms that the table asks for", async () => {
+    const path = newPath();
+    const forms = { "delta.checkpoint.writeStatsAsJson": "false", "delta.checkpoint.writeStatsAsStruct": "true" };
+    const table = deltaTable(path, { initialProperties: { ...forms, "delta.checkpointInterval": "1" } });
+    const add = (id: number) =>
+      tutti
+        .sparkSql(
+          `select ${id}L as id, 1.25 as price, timestamp'2024-01-01' as at, struct(date'2024-01-01' as d) as s, array(1) as list, 7 as part`,
+        )
+        .write.mode("append")
+        .partitionBy("part")
+        .to(table);
+    const lastCheckpoint = `adds = [one for one in pq.read_table(sorted(glob.glob(path + '/_delta_log/*.parquet'))[-1])['add'].to_pylist() if one]`;
+    for (const id of [1, 2]) await add(id);
+    await python(
+      "write_deltalake(path, query(path, 'select * from t where id = 1'), mode='append')\nDeltaTable(path).create_checkpoint()",
+      { path },
+    );
+    await add(3);
+    deepStrictEqual(
+      await python(
+        `${lastCheckpoint}\nresult = sorted([one['stats_parsed']['maxValues']['id'], str(one['stats_parsed']['minValues']['price']), one['partitionValues_parsed']['part'], 'stats' in one] for one in adds)`,
+      ),
+      [1, 1, 2, 3].map((id) => [id, "1.25", 7, false]),
+    );
+    deepStrictEqual(await python("result = ids(path, 'id > 1')"), [2, 3]);
+    ok(
+      (await tutti.read.from(deltaTable(path)).filter(expr<boolean>("id = 2")).explain()).includes(
+        "3 of 4 files skipped",
+      ),
+    );
+    await table.setProperties(tutti, Object.fromEntries(Object.keys(forms).map((name) => [name, null])));
+    deepStrictEqual(
+      await python(`${lastCheckpoint}\nresult = sorted(json.loads(one['stats'])['minValues']['id'] for one in adds)`),
+      [1, 1, 2, 3],
+    );
+  });
+  await check("data files omit void columns and fields, and a write is rejected if they cannot", async () => {
+    const path = newPath();
+    await python("write_deltalake(path, pa.table({'id': [1], 'nothing': [None], 's': [{'a': 1, 'nothing': None}]}))", {
+      path,
+    });
+    const add = () => tutti.sparkSql("select explode(array(2L, 3L)) as id").write.mode("append").to(deltaTable(path));
+    await add();
+    await deltaTable(path).update(tutti, { where: "id < 3", set: { id: "id + 10" } });
+    await deltaTable(path).optimize(tutti);
+    deepStrictEqual(
+      await python("result = ['nothing' in str(pq.read_schema(one)) for one in DeltaTable(path).file_uris()]"),
+      [false],
+    );
+    deepStrictEqual(await python("result = sorted(query(path)['id'].to_pylist())"), [3, 11, 12]);
+    const type = { type: "array", elementType: "void", containsNull: true };
+    const metaData = {
+      id: "void",
+      format: { provider: "parquet", options: {} },
+      partitionColumns: [],
+      schemaString: JSON.stringify({
+        type: "struct",
+        fields: [
+          { name: "id", type: "long", nullable: true },
+          { name: "list", type, nullable: true },
+        ],
+      }),
+    };
+    writeFileSync(commitPath(path, (await deltaTable(path).history()).length), JSON.stringify({ metaData }));
+    await rejects(add(), /unsupported-type.*void.*"list"/);
+    const typed = tutti.sparkSql("select 1L as id, array(1) as list");
+    await typed.write.mode("overwrite").to(deltaTable(path, { overwriteSchema: true }));
   });
   await check("a partition with 50 small files is compacted if the table asks for it", async () => {
     const table = deltaTable(newPath());

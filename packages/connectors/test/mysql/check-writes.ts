@@ -7,6 +7,7 @@ import { stream } from "@tutti/dataset/streaming";
 import { checkCommitCuts, startCuttingProxy } from "@tutti/testkit";
 import { checkSinkModes } from "../../../dataset/test/streaming/sinks/sink-modes.ts";
 import type { MysqlOptions, MysqlTable } from "../../src/mysql/index.ts";
+import { checkRestoredOutput } from "../interop/check-restored-output.ts";
 import { aroundCommit, type MysqlTrial } from "./mysql-trial.ts";
 
 /** Types, and values in Spark SQL that they would change. */
@@ -137,6 +138,12 @@ export async function checkWrites(trial: MysqlTrial): Promise<void> {
   await check("a stream writes each batch once although it fails after a commit, and stores no password", () =>
     runStream(trial),
   );
+  await check("a running stream notices a table that is restored or dropped", async () => {
+    const restore = (): unknown => sql("UPDATE tutti_stream_batches SET batch = 0 WHERE target = 'undone'");
+    for (const isDuringWrite of [false, true])
+      await checkRestoredOutput(table({ table: "undone" }), restore, { isDuringWrite });
+    await checkRestoredOutput(table({ table: "undone" }), () => sql("DROP TABLE undone"), { isDuringWrite: false });
+  });
 }
 
 async function runStream({ tutti, table, sql }: MysqlTrial): Promise<void> {

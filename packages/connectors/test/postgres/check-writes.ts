@@ -5,6 +5,7 @@ import path from "node:path";
 import { struct, t } from "@tutti/dataset";
 import { stream } from "@tutti/dataset/streaming";
 import { checkSinkModes } from "../../../dataset/test/streaming/sinks/sink-modes.ts";
+import { checkRestoredOutput } from "../interop/check-restored-output.ts";
 import { forWorkers, type PostgresTrial } from "./postgres-trial.ts";
 import { eventually } from "@tutti/testkit";
 
@@ -192,6 +193,16 @@ export async function checkWrites({ tutti, check, table, psql }: PostgresTrial):
       }
     },
   );
+  await check("a running stream notices a table that is restored, dropped or replaced", async () => {
+    const accidents = [
+      "UPDATE tutti_stream_batches SET batch = 0 WHERE target LIKE '%undone%'",
+      "DROP TABLE undone",
+      "DROP TABLE undone; CREATE TABLE undone (id int)",
+    ];
+    for (const sql of accidents)
+      for (const isDuringWrite of [false, true])
+        await checkRestoredOutput(table({ table: "undone" }), () => psql(sql), { isDuringWrite });
+  });
   await check("no staging table and no connection remains", async () => {
     deepStrictEqual(psql("SELECT relname FROM pg_class WHERE relname LIKE 'tutti_staging%'"), []);
     await eventually(
