@@ -27,7 +27,7 @@ export class RestorableOutput {
       },
       write: async ({ batch, rows }) => {
         reportStored();
-        this.#written.push({ batch, rows: await (rows as Loose).collect(), isLost: false });
+        this.#written.push({ batch, rows: (await (rows as Loose).collect()) as Loose[], isLost: false });
         reportStored();
       },
     };

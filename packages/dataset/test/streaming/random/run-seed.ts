@@ -127,16 +127,16 @@ export async function runSeed(tutti: Context, seed: number): Promise<SeedOutcome
       };
       warnings.push(...(await collectWarnings(start)));
       if (running === undefined) return { description, isRejected: true, problem: undefined };
+      const started = running;
       for (available = sizes.length + 1; available <= end; available += 1) {
-        warnings.push(...(await collectWarnings(running.processAllAvailable)));
+        warnings.push(...(await collectWarnings(() => started.processAllAvailable())));
         sizes.push(Object.values(running.lastProgress?.stateRows ?? {}).reduce((sum, count) => sum + count, 0));
         if (available === restoredAt) output.restore(1 + random.nextBelow(3));
       }
-      const { processAllAvailable, finished, stop } = running;
       const finish = async (): Promise<void> => {
-        await processAllAvailable();
-        if (end === batches.length) await finished;
-        await stop();
+        await started.processAllAvailable();
+        if (end === batches.length) await started.finished;
+        await started.stop();
       };
       warnings.push(...(await collectWarnings(finish)));
     }
