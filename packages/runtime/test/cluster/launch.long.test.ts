@@ -31,7 +31,7 @@ async function serve(respond: Respond, tls?: { key: string; cert: string }): Pro
         new URL(incoming.url ?? "", url),
         content,
       );
-      response.writeHead(status, { location }).end(JSON.stringify(body));
+      response.writeHead(status, { location, ...(status === 429 && { "retry-after": "0" }) }).end(JSON.stringify(body));
     });
   const server = tls === undefined ? createServer(handle) : createTlsServer(tls, handle);
   await once(server.listen(0, listen.host), "listening");
@@ -183,13 +183,20 @@ describe("an executor with a launcher", () => {
 
 describe("the launcher for YARN", () => {
   async function startHadoop() {
-    const state = { running: new Set<string>(), staged: new Set<string>(), failing: /^$/, idCount: 0 };
+    const state = {
+      running: new Set<string>(),
+      staged: new Set<string>(),
+      forgotten: new Set<string>(),
+      failing: /^$/,
+      idCount: 0,
+    };
     const url = await serve((method, { pathname, searchParams }, body) => {
       const id = /app_\d+/.exec(pathname + body)?.[0] ?? "";
       const call = searchParams.get("op") ?? `${method} ${pathname.replace("/ws/v1/cluster/", "")}`;
       // A submission takes effect even if its response is an error of a gateway.
       if (call === "POST apps") state.running.add(id);
       if (state.failing.test(call)) return [504];
+      if (state.forgotten.has(id) && call.includes("apps/")) return [404];
       if (call === "GETHOMEDIRECTORY") return [200, { Path: "/user/me" }];
       if (call === "CREATE") return [307, {}, `${url}/data`];
       if (call === "MKDIRS") state.staged.add(id);
@@ -225,6 +232,18 @@ describe("the launcher for YARN", () => {
     state.failing = /^POST apps$/;
     await expect(launch.start(request)).rejects.toThrow(/504/);
     expect([...state.running, ...state.staged]).toEqual([]);
+  });
+
+  test("replaces an application that the ResourceManager has forgotten, and closes without it", async () => {
+    const { state, launch } = await startHadoop();
+    const workers = await launch.start(request);
+    state.forgotten.add("app_1");
+    expect(await workers.explain()).toMatchObject({ reason: expect.stringContaining("does not know"), isFinal: true });
+    await workers.scale(1);
+    expect([...state.staged]).toEqual(["app_2"]);
+    state.forgotten.add("app_2");
+    await workers.close();
+    expect([...state.staged]).toEqual([]);
   });
 
   test("replaces an application that has ended at the next scale", async () => {
@@ -306,6 +325,26 @@ describe("the launcher for Kubernetes", () => {
     await workers.scale(1);
     await workers.close();
     expect(methods.join(" ")).toBe("POST POST PATCH POST POST PATCH DELETE DELETE");
+  });
+
+  test("repeats each request that the API server throttles", async () => {
+    const methods: string[] = [];
+    const launch = await launcherOn((method) => (methods.push(method) % 2 === 1 ? [429] : [200, stored]));
+    const workers = await launch.start(request);
+    await workers.scale(2);
+    await workers.close();
+    expect(methods.join(" ")).toBe("POST POST POST POST PATCH PATCH DELETE DELETE");
+  });
+
+  test("gives up on an API server that keeps throttling", async () => {
+    await expect((await launcherOn(() => [429])).start(request)).rejects.toThrow(/429/);
+  });
+
+  test("replaces a Job that has expired", async () => {
+    const methods: string[] = [];
+    const launch = await launcherOn((method) => (methods.push(method) === 3 ? [404] : [200, stored]));
+    await (await launch.start(request)).scale(1);
+    expect(methods.join(" ")).toBe("POST POST PATCH POST POST");
   });
 
   test("explains an init container that cannot start", async () => {

@@ -7,12 +7,14 @@ interface HadoopRequest {
   readonly user?: string;
   readonly type?: string;
   readonly body?: HttpBody | undefined;
+  /** True if the status 404 is a result, and no error. */
+  readonly mayBeMissing?: boolean;
 }
 
 /** Calls a REST API of Hadoop. Returns a redirect without following it. */
 export async function callHadoop(
   url: URL,
-  { method, user, type = "application/octet-stream", body }: HadoopRequest,
+  { method, user, type = "application/octet-stream", body, mayBeMissing = false }: HadoopRequest,
 ): Promise<HttpResult> {
   if (user !== undefined) url.searchParams.set("user.name", user);
   const failure = (why: string, cause?: unknown): RuntimeError =>
@@ -22,7 +24,7 @@ export async function callHadoop(
     throw failure(String(thrown), thrown);
   });
   const { status, headers, text } = result;
-  if (status < 400) return result;
+  if (status < 400 || (status === 404 && mayBeMissing)) return result;
   if (headers["www-authenticate"]?.startsWith("Negotiate") === true)
     throw failure("the cluster requires Kerberos, which is not supported; use connectSpark");
   const isJson = headers["content-type"]?.startsWith("application/json") === true;

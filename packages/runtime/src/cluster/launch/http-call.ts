@@ -2,6 +2,7 @@ import { createReadStream } from "node:fs";
 import type { IncomingHttpHeaders, IncomingMessage } from "node:http";
 import type { RequestOptions } from "node:https";
 import { text } from "node:stream/consumers";
+import { setTimeout as delay } from "node:timers/promises";
 
 /** A string, or the content of a local file. */
 export type HttpBody = string | { readonly file: string };
@@ -14,8 +15,36 @@ export interface HttpResult {
 
 const silenceMsMax = 30_000;
 
-/** Sends a request, and follows no redirect. `fetch` takes no certificate authority, and fails on the status 100 of Hadoop's DataNodes. */
+/** As in Kubernetes' client-go. */
+const retriesMax = 10;
+
+/** A server that asks for a longer pause gets no retry, because nothing could end the wait. */
+const pauseSecondsMax = 30;
+
+/**
+ * Sends a request, and follows no redirect. It repeats the request if the server asks for that, and a GET if its connection is reset.
+ */
 export async function httpCall(url: URL, options: RequestOptions, body: HttpBody = ""): Promise<HttpResult> {
+  for (let retryCount = 0; retryCount < retriesMax; retryCount += 1) {
+    const result = await send(url, options, body).catch((thrown: NodeJS.ErrnoException) => {
+      if (options.method !== "GET" || thrown.code !== "ECONNRESET") throw thrown;
+    });
+    const pauseSeconds = result === undefined ? 1 : pauseSecondsOf(result);
+    if (result !== undefined && pauseSeconds > pauseSecondsMax) return result;
+    await delay(1000 * pauseSeconds);
+  }
+  return await send(url, options, body);
+}
+
+/** Returns how long to wait before a retry. Infinity: the response is final. */
+function pauseSecondsOf({ status, headers }: HttpResult): number {
+  const asked = /^\d+$/.test(headers["retry-after"] ?? "") ? Number(headers["retry-after"]) : undefined;
+  if (status === 429) return asked ?? 1;
+  return status >= 500 ? (asked ?? Infinity) : Infinity;
+}
+
+/** `fetch` takes no certificate authority, and fails on the status 100 of Hadoop's DataNodes. */
+async function send(url: URL, options: RequestOptions, body: HttpBody): Promise<HttpResult> {
   const { request } = url.protocol === "https:" ? await import("node:https") : await import("node:http");
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
     const sending = request(url, { ...options, timeout: silenceMsMax }, resolve).on("error", reject);

@@ -58,7 +58,7 @@ export function openKubernetesApi(access: KubernetesAccess): KubernetesApi {
     });
     const { status, text: content } = response;
     if (status < 300) return JSON.parse(content) as T;
-    if (status === 404 && method !== "POST" && method !== "PATCH") return undefined;
+    if (status === 404 && method !== "POST") return undefined;
     const isStatus = response.headers["content-type"] === "application/json";
     throw failure(isStatus ? (JSON.parse(content) as { readonly message: string }).message : `status ${status}`);
   };

@@ -77,7 +77,9 @@ export function kubernetesLauncher(options: KubernetesOptions): Launcher {
           const job = await api<Described>("PATCH", `jobs/${name}`, {
             spec: { parallelism, backoffLimit: backoffLimitOf(countMax) },
           });
-          if (parallelism === 0 || job === undefined || failureOf(job) === undefined) return;
+          // Kubernetes deletes a failed Job after some minutes.
+          const canStartPods = job !== undefined && failureOf(job) === undefined;
+          if (parallelism === 0 || canStartPods) return;
           name = await createJob(api, podTemplate, { ...parts, count: parallelism });
           names.push(name);
         },

@@ -110,6 +110,13 @@ interface ApplicationReport {
   readonly runningContainers?: number;
 }
 
+/** A ResourceManager forgets old applications, and all of them if it restarts without recovery. */
+const forgotten: ApplicationReport = {
+  state: "FAILED",
+  finalStatus: "FAILED",
+  diagnostics: "the ResourceManager does not know it any more",
+};
+
 /** An application has a fixed number of containers. So more workers are another application, and fewer end the newest ones. */
 function openApplications(options: YarnOptions, settings: YarnSettings, request: LaunchRequest): LaunchedWorkers {
   const user = options.user ?? process.env["HADOOP_USER_NAME"] ?? userInfo().username;
@@ -123,7 +130,9 @@ function openApplications(options: YarnOptions, settings: YarnSettings, request:
       user,
       type: "application/json",
       body: body && JSON.stringify(body),
+      mayBeMissing: method !== "POST",
     });
+    if (response.status === 404) return JSON.stringify({ app: forgotten });
     if (response.status < 300) return response.text;
     const what = `${options.resourceManager} is a standby; the active ResourceManager is at ${response.headers.location}`;
     throw new RuntimeError("no-workers", what);
