@@ -1,4 +1,4 @@
-import { checkLoggerMethods, guardLogger } from "@tutti/stdx";
+import { checkLoggerMethods, emitWarning, messageOf } from "@tutti/stdx";
 import { invalidArgument } from "./runtime-error.ts";
 
 /** Receives log messages. pino, winston and `console` fit. */
@@ -18,7 +18,10 @@ export function checkLogger(caller: string, logger: Logger | undefined): void {
   checkLoggerMethods(caller, logger, { toError: invalidArgument });
 }
 
-/** Returns a listener that passes the lines of a master, a worker or a driver to `onEvent` and to the logger. */
+/**
+ * Returns a listener that passes the lines of a master, a worker or a driver to `onEvent` and to the logger. If one of them throws, for
+ * example on a full disk, it warns once and goes on.
+ */
 export function eventListenerOf({
   onEvent,
   logger,
@@ -26,9 +29,19 @@ export function eventListenerOf({
   readonly onEvent?: (line: string) => void;
   readonly logger?: Logger;
 }): (line: string) => void {
-  const guarded = logger ? guardLogger(logger) : undefined;
+  let hasWarned = false;
+  const attempt = (write: () => void): void => {
+    try {
+      write();
+    } catch (thrown) {
+      if (!hasWarned)
+        emitWarning({ code: "TUTTI_OPERATION", message: `a line of the log is lost: ${messageOf(thrown)}` });
+      hasWarned = true;
+    }
+  };
   return (line) => {
-    guarded?.[line.startsWith("warning: ") ? "warn" : "info"](line);
-    onEvent?.(line);
+    const level = line.startsWith("warning: ") ? "warn" : "info";
+    if (typeof logger?.[level] === "function") attempt(() => logger[level](line));
+    attempt(() => onEvent?.(line));
   };
 }

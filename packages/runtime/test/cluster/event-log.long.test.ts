@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { openEventLog } from "../../src/cluster/master/event-log.ts";
 
 test("metrics include the events that the log has dropped from memory, each once", () => {
-  const log = openEventLog(undefined);
+  const log = openEventLog(undefined, expect.unreachable);
   log.write("workerJoined", { worker: "w0", slotCount: 2 });
   for (let index = 0; index < 100_010; index += 1) {
     log.write("taskFinished", {});

@@ -23,6 +23,8 @@ export async function runProgram(program: Program): Promise<void> {
   process.stdout.on("error", ({ code }: NodeJS.ErrnoException) => {
     process.exit(code === "EPIPE" ? exitCodes.ok : exitCodes.failed);
   });
+  // A log on a full disk, or a pipe without a reader, must not end a server.
+  process.stderr.on("error", () => undefined);
   try {
     process.exitCode = await dispatch(program, process.argv.slice(2));
   } catch (thrown) {

@@ -31,11 +31,24 @@ export interface CoordPlace {
   readonly blobs: string;
 }
 
+/**
+ * Imports the optional peer, which clusters without a coordination service do not need. Call it before a retry loop, so that a missing
+ * package does not pass for an outage.
+ */
+export async function loadCoord(): Promise<Pick<typeof import("@tutti/coord"), "connect">> {
+  try {
+    return await import("@tutti/coord");
+  } catch (cause) {
+    const what =
+      "a cluster with a coordination service requires the package @tutti/coord; run npm install @tutti/coord";
+    throw new RuntimeError("invalid-argument", what, { cause });
+  }
+}
+
 /** Opens a session and creates the folders. */
 export async function openCoord(options: CoordOptions, signal: AbortSignal): Promise<CoordPlace> {
   const { hosts, root } = splitConnectString(options.coord);
-  // Imported here, because clusters without a coordination service do not need the package.
-  const { connect } = await import("@tutti/coord");
+  const { connect } = await loadCoord();
   const { sessionTimeoutMs = 10_000, coordOptions } = options;
   const session = await connect(hosts, { ...coordOptions, sessionTimeoutMs, signal });
   try {

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { dial, LinkError, type LinkErrorCode } from "@tutti/link";
-import { linkSignals } from "@tutti/stdx";
+import { linkSignals, messageOf } from "@tutti/stdx";
 import { RuntimeError } from "../../runtime-error.ts";
 import { openChannel } from "../wire/channel.ts";
 import { linkOptions, type ClusterAddress, type ClusterSecurity } from "../wire/cluster-link.ts";
@@ -26,9 +26,11 @@ export async function askMaster(options: AskOptions, question: MasterQuestion): 
   const linked = linkSignals([options.signal], { timeoutMs, unref: true });
   const { signal } = linked;
   let last: unknown;
+  let waitsFor = "the coordination service has not responded";
   try {
     const place = await openCoord(options, signal);
     try {
+      waitsFor = "none is elected";
       const leaders = await watchElection(place, signal);
       for (;;) {
         const { address, changed } = await leaders.leader(signal);
@@ -47,7 +49,7 @@ export async function askMaster(options: AskOptions, question: MasterQuestion): 
     if (options.signal?.aborted === true)
       throw new RuntimeError("canceled", "stopped before a master responded", { cause });
     if (!linked.hasTimedOut) throw cause;
-    const what = `no master of ${options.coord} responded within ${timeoutMs} ms`;
+    const what = `no master of ${options.coord} responded within ${timeoutMs} ms; ${last === undefined ? waitsFor : messageOf(last)}`;
     throw new RuntimeError("no-master", what, { cause: last ?? cause });
   } finally {
     linked[Symbol.dispose]();

@@ -1,6 +1,8 @@
-import { closeSync, openSync, readFileSync, writeSync } from "node:fs";
+import { closeSync, openSync, writeFileSync } from "node:fs";
+import { messageOf } from "@tutti/stdx";
 import { RuntimeError } from "../../runtime-error.ts";
 import { createEventCounts } from "../web/metrics.ts";
+import { readLastLines } from "./last-lines.ts";
 
 /** Version of the line format. */
 const version = 1;
@@ -22,9 +24,15 @@ export interface EventLog {
   close(): void;
 }
 
-/** Opens a log that starts with the lines of the file and appends to it. Without a path it is only in memory. */
-export function openEventLog(path: string | undefined): EventLog {
+/**
+ * Opens a log that starts with the lines of the file and appends to it. Without a path it is only in memory. It throws only if it cannot
+ * open the file; later failures go to `warn`.
+ */
+export function openEventLog(path: string | undefined, warn: (problem: string) => void): EventLog {
   let file: number | undefined;
+  /** True from a failed write until one succeeds. */
+  let isFailing = false;
+  let hasWarned = false;
   let lines: string[] = [];
   const listeners = new Set<(line: string) => void>();
   let counts = createEventCounts();
@@ -36,9 +44,25 @@ export function openEventLog(path: string | undefined): EventLog {
   };
   const reload = (): void => {
     if (path === undefined) return;
-    lines = readLines(path);
+    try {
+      lines = readLines(path);
+    } catch (thrown) {
+      return warn(`${messageOf(thrown)}; the page shows only the events of this master`);
+    }
     counts = createEventCounts();
     countedLength = 0;
+  };
+  const append = (line: string): void => {
+    if (file === undefined) return;
+    try {
+      // A failed write may have left a part of its line.
+      writeFileSync(file, `${isFailing ? "\n" : ""}${line}\n`);
+      isFailing = false;
+    } catch (thrown) {
+      if (!hasWarned) warn(`cannot write the event log ${path}, so it will lack events: ${String(thrown)}`);
+      isFailing = true;
+      hasWarned = true;
+    }
   };
   if (path !== undefined) {
     try {
@@ -61,7 +85,7 @@ export function openEventLog(path: string | undefined): EventLog {
         lines = lines.slice(-linesMax / 2);
         countedLength = lines.length;
       }
-      if (file !== undefined) writeSync(file, `${line}\n`);
+      append(line);
       for (const listener of [...listeners]) listener(line);
     },
     lines: () => lines,
@@ -81,13 +105,19 @@ export function openEventLog(path: string | undefined): EventLog {
   };
 }
 
+/** False for the part of a line that a full disk or a kill has left. */
+function isEvent(line: string): boolean {
+  try {
+    return typeof (JSON.parse(line) as { readonly event?: unknown }).event === "string";
+  } catch {
+    return false;
+  }
+}
+
 /** Reads the last lines of an event log. */
 export function readLines(path: string): string[] {
   try {
-    return readFileSync(path, "utf8")
-      .split("\n")
-      .filter((line) => line !== "")
-      .slice(-linesMax);
+    return readLastLines(path, linesMax).filter(isEvent);
   } catch (cause) {
     throw new RuntimeError("invalid-argument", `cannot read the event log ${path}: ${String(cause)}`, { cause });
   }

@@ -18,6 +18,7 @@ import {
   type CoordPlace,
   endOf,
   firstServerOf,
+  loadCoord,
   openCoord,
   sessionNames,
   workerNameOf,
@@ -139,13 +140,14 @@ async function openMaster(options: MasterOptions): Promise<ClusterMaster> {
   checkOptions("startMaster", options, masterOptionNames);
   options = withParsedAddresses("startMaster", withValidCallback("startMaster", options, "onEvent"));
   checkSpeculationNames("startMaster", options.speculation);
+  await loadCoord();
   const onEvent = eventListenerOf(options);
   const peer = firstServerOf(options);
   const listen = options.listen ?? (await defaultListenToward(peer, options, onEvent));
   checkBind(listen.host, options);
   speculationOf(options.speculation);
   if (options.blobDirectory !== undefined) await makeBlobDirectory(options.blobDirectory);
-  const eventLog = openEventLog(options.eventLog);
+  const eventLog = openEventLog(options.eventLog, (problem) => onEvent(`warning: ${problem}`));
   let term: MasterTerm | undefined;
   const admission = createAdmission(options, (line) => onEvent(`warning: ${line}`));
   const server = await listenForLinks(listen, {
@@ -171,7 +173,7 @@ async function openMaster(options: MasterOptions): Promise<ClusterMaster> {
     eventLog.close();
   };
   try {
-    web = await openWeb(options, { ...eventLog, report: () => term?.report() });
+    web = await openWeb({ ...options, onEvent }, { ...eventLog, report: () => term?.report() });
     metrics =
       options.metrics &&
       (await startMetricsServer(options.metrics, {
@@ -185,7 +187,7 @@ async function openMaster(options: MasterOptions): Promise<ClusterMaster> {
   }
   const closing = new AbortController();
   const parts = {
-    options,
+    options: { ...options, onEvent },
     eventLog,
     address:
       (options.advertise && withBoundPort(options.advertise, server.address)) ??
