@@ -15,6 +15,7 @@ import { checkJobs, mainPrograms } from "./check-jobs.ts";
 import { compile } from "./compile.ts";
 import { distantWorkerCommand, workerArguments } from "./distant-worker.ts";
 import { inferringLibrary } from "./inferring-library.ts";
+import { checkMissingPeers } from "./missing-peers.ts";
 import { createProject, installation, projectIn, type Project } from "./project.ts";
 import { doctestPackages, packsFolder, tarballs } from "./tarballs.ts";
 
@@ -144,6 +145,7 @@ async function checkAlone(published: PublishedPackage): Promise<void> {
   project.write("package.json", JSON.stringify({ private: true, type: "module", dependencies, overrides }));
   project.run([...installation, "--install-strategy=shallow"]);
   checkEntries(project, published);
+  checkMissingPeers(project, manifest.name);
   compile(project, writeLibrary(project, published), { declaration: true, skipLibCheck: false });
   const programs = documentPrograms(root, [`${folder}/README.md`]);
   await checkOnEachNode(project, programs.filter(({ code }) => code.includes(`from "${manifest.name}`)).slice(0, 1));

@@ -46,6 +46,14 @@ export const stressSuites: readonly Suite[] = [
   },
   {
     kind: "stress",
+    name: "many-drivers",
+    about: "checks that the memory of a master and its workers stays level over 5,000 jobs of 500 drivers",
+    program: "packages/dataset/test/rdd/many-drivers/main.ts",
+    nightly: "",
+    short: "",
+  },
+  {
+    kind: "stress",
     name: "long-stream",
     about: "checks that memory, checkpoint and time per batch of a stream stay level",
     program: "packages/dataset/test/streaming/months/main.ts",

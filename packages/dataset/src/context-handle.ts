@@ -16,6 +16,7 @@ import type { FrameSource } from "./frame/session/frame-source.ts";
 import { QueryMonitor } from "./frame/session/query-monitor.ts";
 import { createAccumulator } from "./rdd/accumulator.ts";
 import { createHandle, createRdd } from "./rdd/create-rdd.ts";
+import { CacheVersions } from "./rdd/cache-versions.ts";
 import { RddCaches } from "./rdd/rdd-caches.ts";
 import { cutRange } from "./rdd/number-range.ts";
 import { checkRdd, RddHandle, type JobRunner, type RddHost } from "./rdd/rdd-handle.ts";
@@ -92,6 +93,7 @@ export function assembleContext(
     },
     kept,
     caches: new RddCaches(kept),
+    cacheVersions: executor.isRemote && parts.isOnSpark !== true ? new CacheVersions() : undefined,
     hasOldWorkers: false,
     accumulators,
     locator,
@@ -139,7 +141,7 @@ export function assembleContext(
     async release() {
       executor.events.off("keptLost", forgetKept);
       await frames.close();
-      for (const key of host.kept.keys()) executor.release(key);
+      for (const key of new Set([...host.kept.keys(), ...(host.cacheVersions?.keys() ?? [])])) executor.release(key);
       host.kept.clear();
     },
   };

@@ -25,6 +25,8 @@ export interface PlanOptions {
   readonly hasEffects?: boolean;
   /** Partition counts of the persisted RDDs that the executor keeps, by key. */
   readonly kept: ReadonlyMap<string, number>;
+  /** Returns the `Stage.keepVersion` of a persisted RDD. It is called after those that the RDD reads. */
+  readonly versionOf?: (cache: Extract<Lineage, { kind: "persist" }>) => string | undefined;
   /** Result stage: the executor also keeps its outputs under this key. */
   readonly keepAs?: string;
   /** Result stage: stop after this number of rows. */
@@ -163,7 +165,7 @@ class Planner {
   #add(
     stage: StageParts,
     branches: readonly OpenBranch[],
-    end: { label: string; sink: Sink; keepAs?: string; keepIn?: KeepPlace },
+    end: { label: string; sink: Sink; keepAs?: string; keepIn?: KeepPlace; keepVersion?: string | undefined },
   ): Closed {
     const partitionCount = branches.reduce((sum, branch) => sum + branch.partitionCount, 0);
     const program: StageProgram = {
@@ -191,6 +193,7 @@ class Planner {
       ),
       closures: stage.closures,
       ...(end.keepAs === undefined ? {} : { keepAs: end.keepAs }),
+      ...(end.keepVersion === undefined ? {} : { keepVersion: end.keepVersion }),
       ...(end.keepIn === undefined ? {} : { keepIn: end.keepIn }),
       ...(end.sink.kind === "collect" && end.sink.rowsMax !== undefined && rowsWanted !== undefined
         ? { rowsWanted }
@@ -324,6 +327,7 @@ class Planner {
       sink: { kind: "collect" },
       keepAs: node.key,
       keepIn: node.keepIn,
+      keepVersion: this.#options.versionOf?.(node),
     });
     this.keeps.set(node.key, closed.partitionCount);
     return closed;

@@ -14,6 +14,7 @@ import { planWholeFiles } from "../formats/text/whole-file.ts";
 import type { Struct } from "../frame/columns/schema.ts";
 import type { AccumulatorState } from "./accumulator.ts";
 import type { ActionOptions } from "./actions.ts";
+import type { CacheVersions, Listings } from "./cache-versions.ts";
 import { isFromOldWorker } from "./explain-failure.ts";
 import { inlineStages, stageReadBy } from "./inline-stages.ts";
 import { sourcesOf, summarizeLineage, type Lineage, type SourceNode } from "./lineage.ts";
@@ -47,6 +48,8 @@ export interface RddHost {
   /** Partition counts of persisted RDDs, by key. */
   readonly kept: Map<string, number>;
   readonly caches: RddCaches;
+  /** undefined: the executor loses no partitions, or recomputes them itself. */
+  readonly cacheVersions: CacheVersions | undefined;
   /** True once a job has met a worker of a release up to 0.1.6, which cannot run inlined stages. */
   hasOldWorkers: boolean;
   readonly accumulators: Map<string, AccumulatorState>;
@@ -152,9 +155,11 @@ export class RddHandle {
     const scope = parent.child(planning.signal, { timeoutMs });
     const reads = scope.collectReads({ isRetained: true });
     const plan = (earlier: PlanOptions | undefined): Promise<PlanOptions> =>
-      this.planOptions(name, scope, earlier?.splits ?? parts.splits).catch((thrown: unknown) => {
-        throw scope.explainTimeout(thrown);
-      });
+      this.planOptions(name, scope, earlier?.splits ?? parts.splits)
+        .then((planned) => this.#withVersions(planned, scope))
+        .catch((thrown: unknown) => {
+          throw scope.explainTimeout(thrown);
+        });
     const run = async (planned: PlanOptions, waitedMs: number): Promise<JobResult> => {
       planning[Symbol.dispose]();
       const job = this.#finalJob(planned, parts, label);
@@ -173,6 +178,14 @@ export class RddHandle {
     } finally {
       planning[Symbol.dispose]();
     }
+  }
+
+  async #withVersions(plan: PlanOptions, { signal }: QueryScope): Promise<PlanOptions> {
+    const { cacheVersions, locator } = this.host;
+    if (cacheVersions === undefined) return plan;
+    const list = (): Promise<Listings> => cacheVersions.list(this.lineage, (key) => plan.kept.has(key), signal);
+    const listings = await reportingAbort(() => withLocator(locator, list), signal);
+    return { ...plan, versionOf: (cache) => cacheVersions.assign(cache, listings) };
   }
 
   #finalJob(plan: PlanOptions, { sink, keepAs, rowsWanted, rowsMax, hasEffects }: RunParts, label: string): FinalJob {

@@ -182,6 +182,7 @@ export class TransformationsHandle extends RddHandle {
     this.host.caches.expectNoUse(this.lineage);
     if (this.lineage.kind !== "persist") return;
     this.host.kept.delete(this.lineage.key);
+    this.host.cacheVersions?.forget(this.lineage.key);
     this.host.executor().release(this.lineage.key);
   }
 

@@ -95,6 +95,12 @@ export interface Stage {
   readonly division?: SliceDivision;
   /** Keeps the outputs with the executor under this key after the job, for `OutputSource.kept` of later jobs. */
   readonly keepAs?: string;
+  /**
+   * Identifies the input of a stage with `keepAs`. Give it only if each partition can be computed again on its own. If a worker is lost,
+   * the executor then keeps the other outputs until the key is released, and a later stage with the same key and version runs only the
+   * missing tasks, unless it is the result stage. Default: all outputs are lost together.
+   */
+  readonly keepVersion?: string;
   /** Storage of kept outputs. Default: `memory-and-disk`. */
   readonly keepIn?: KeepPlace;
   /**

@@ -21,8 +21,16 @@ export type MasterRecord =
   | ({ readonly kind: "ended"; readonly job: string } & LoggedEnd)
   /** The result of this job was deleted. */
   | { readonly kind: "forgotten"; readonly job: string }
-  /** Outputs that outlive their job, by the ids of the tasks that wrote them. */
-  | { readonly kind: "kept"; readonly key: string; readonly driver: string; readonly tasks: readonly string[] }
+  /** Outputs that outlive their job. */
+  | {
+      readonly kind: "kept";
+      readonly key: string;
+      readonly driver: string;
+      /** By partition: the id of the task that wrote the output, or "" if it is lost. */
+      readonly tasks: readonly string[];
+      /** `Stage.keepVersion`. */
+      readonly version?: string | undefined;
+    }
   | { readonly kind: "released"; readonly key: string }
   | LoggedExclusion
   /** The records up to `snapshotEnd` repeat the whole state, so all earlier ones are void. */

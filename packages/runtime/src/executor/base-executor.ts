@@ -9,7 +9,8 @@ import type { SpeculationOptions } from "../core/scheduler.ts";
 import { RuntimeError } from "../runtime-error.ts";
 import { checkJob } from "./check-job.ts";
 import type { CloseOptions, Executor } from "./executor.ts";
-import type { AttemptOutput, Lane } from "./lane.ts";
+import { blocksOf, forgetLost, remainingOf, type KeptByKey } from "./kept.ts";
+import type { Lane } from "./lane.ts";
 import { runJob } from "./run-job.ts";
 import { checkRunOptions } from "./option-checks.ts";
 
@@ -46,16 +47,17 @@ export interface LocalParts<Block, Code> extends ExecutorParts<Block, Code> {
 export function createExecutorFrom<Block, Code>(parts: ExecutorParts<Block, Code>): Executor {
   const emitter = parts.emitter ?? createJobEmitter();
   const closing = new AbortController();
-  const kept = new Map<string, readonly AttemptOutput<Block>[]>();
+  const kept: KeptByKey<Block> = new Map();
   const running = new Set<Promise<unknown>>();
   const callLoop = parts.loop ?? createCallLoop(parts.calls, emitter);
   let jobCount = 0;
-  parts.watchBlocks?.((isGone) =>
-    forgetLost(kept, isGone, (key, outputs) => {
-      parts.drop(outputs.flatMap(({ slices }) => slices.blocks).filter((block) => !isGone(block)));
-      emitter.emit("keptLost", { key, atMs: performance.now() });
-    }),
-  );
+  parts.watchBlocks?.((isGone) => {
+    for (const key of kept.keys()) {
+      const forgotten = forgetLost(kept, key, isGone);
+      parts.drop(blocksOf(forgotten).filter((block) => !isGone(block)));
+      if (forgotten.length > 0) emitter.emit("keptLost", { key, atMs: performance.now() });
+    }
+  });
   const end = async (): Promise<void> => {
     closing.abort();
     callLoop.close();
@@ -85,23 +87,10 @@ export function createExecutorFrom<Block, Code>(parts: ExecutorParts<Block, Code
       }
     },
     release(key) {
-      for (const { slices } of kept.get(key) ?? []) parts.drop(slices.blocks);
+      parts.drop(blocksOf(remainingOf(kept.get(key))));
       kept.delete(key);
     },
     close: (options?: CloseOptions) => callLoop.work.close(options, end),
     [Symbol.asyncDispose]: () => callLoop.work.close(undefined, end),
   };
-}
-
-/** Forgets kept outputs that are incomplete, because their readers need all of them. `onLost` frees the rest. */
-export function forgetLost<Block>(
-  kept: Map<string, readonly AttemptOutput<Block>[]>,
-  isGone: (block: Block) => boolean,
-  onLost: (key: string, outputs: readonly AttemptOutput<Block>[]) => void,
-): void {
-  for (const [key, outputs] of kept) {
-    if (!outputs.some(({ slices }) => slices.blocks.some(isGone))) continue;
-    kept.delete(key);
-    onLost(key, outputs);
-  }
 }

@@ -25,7 +25,9 @@ import type { TaskNote } from "../core/task.ts";
 import { RuntimeError } from "../runtime-error.ts";
 import type { JobResult, RunOptions } from "./executor.ts";
 import { causeOf, closedDuring, describeFailure, errorOfOutcome, interruption, keptLost } from "./job-errors.ts";
+import { JobKept } from "./job-kept.ts";
 import { startOf } from "./job-outline.ts";
+import type { KeptByKey } from "./kept.ts";
 import type { AttemptOutput, Lane } from "./lane.ts";
 
 /** Counts lost workers only, because a task whose own code fails ends the job. Spark: `spark.task.maxFailures`. */
@@ -47,7 +49,7 @@ export interface JobRun<Block> extends RunOptions {
   /** Only for lanes that can {@link Lane.stop} attempts and report their start. Default: no speculative attempts. */
   readonly speculation?: SpeculationOptions | undefined;
   /** Outputs that jobs of this executor kept, by key. */
-  readonly kept: Map<string, readonly AttemptOutput<Block>[]>;
+  readonly kept: KeptByKey<Block>;
   /** For simulators. Default: {@link processClock}. */
   readonly clock?: Clock;
 }
@@ -84,7 +86,7 @@ export async function runStages<Block, R>(
     throw run.closing.aborted ? closedDuring(job) : thrown;
   } finally {
     interrupt[Symbol.dispose]();
-    await lane.close(loop.keptStages);
+    await lane.close(loop.kept.keptStages);
   }
 }
 
@@ -97,7 +99,7 @@ class JobLoop<Block, R> {
   readonly #reports: StageReport[] = [];
   /** Outputs by stage and partition. A stage's entry is dropped once every stage that reads it has finished. */
   readonly #outputs: (AttemptOutput<Block> | undefined)[][];
-  readonly #kept: ReadonlyMap<string, readonly AttemptOutput<Block>[]>;
+  readonly kept: JobKept<Block>;
   /** The blocks of outputs by slice, so that a task need not look at every output. Cleared when outputs are lost or dropped. */
   readonly #blocksBySlice: Map<number | string, ReadonlyMap<number, readonly Block[]>> = new Map();
   /** By stage and partition, so that their order does not depend on which task ended first. */
@@ -106,10 +108,6 @@ class JobLoop<Block, R> {
   readonly #divided: (readonly (DividedSlice | undefined)[] | undefined)[] = [];
   /** By stage: number of the stages that read its outputs and have not finished. */
   readonly #unfinishedReaders: number[];
-  /** Stages with `keepAs`. Their outputs stay until the end of the job. */
-  readonly #keepingStages: Set<number> = new Set();
-  /** Stages whose outputs the executor has taken over. */
-  readonly keptStages: Set<number> = new Set();
   #isOver: boolean = false;
   /** The worker of each attempt. */
   readonly #workers: Map<string, string> = new Map();
@@ -131,17 +129,18 @@ class JobLoop<Block, R> {
     for (const stage of job.stages) {
       for (const id of stagesReadBy(stage)) this.#unfinishedReaders[id] = (this.#unfinishedReaders[id] ?? 0) + 1;
     }
-    // A copy, because another job may release outputs while this one runs.
-    this.#kept = new Map(run.kept);
+    const onIncomplete = (key: string): void =>
+      void run.emitter.emit("keptLost", { key, atMs: this.#clock.monotonicMs() });
+    this.kept = new JobKept({ job, lane, kept: run.kept, onIncomplete });
   }
 
   async result(interrupt: AbortSignal): Promise<JobOutputs<R>> {
     if (interrupt.aborted) throw interruption(interrupt.reason, this.#job.name);
-    const missing = this.#readKeys().find((key) => !this.#kept.has(key));
+    const missing = this.kept.findMissing();
     if (missing !== undefined) throw keptLost(missing);
     const onAbort = (): void => this.#cancel(interruption(interrupt.reason, this.#job.name));
     interrupt.addEventListener("abort", onAbort, { once: true });
-    this.#lane.watch?.((isGone) => this.#onGone(isGone));
+    this.#lane.watch?.((isGone) => this.#onGone(this.kept.widen(isGone)));
     this.#lane.onStarted?.((task, where) => this.#onStarted(task, where));
     this.#lane.onEnding?.((task) => this.#step({ kind: "ending", task }));
     this.#run.emitter.emit("jobStarted", startOf(this.#job, this.#run.jobId, this.#clock.monotonicMs()));
@@ -152,7 +151,7 @@ class JobLoop<Block, R> {
     } finally {
       interrupt.removeEventListener("abort", onAbort);
       this.#cancelTick?.();
-      for (const { id } of this.#job.stages) if (!this.keptStages.has(id)) this.#dropOutputs(id);
+      for (const { id } of this.#job.stages) if (!this.kept.keptStages.has(id)) this.#dropOutputs(id);
     }
   }
 
@@ -193,12 +192,12 @@ class JobLoop<Block, R> {
       });
     }
     for (const finished of effects.stagesFinished) {
-      const stage = this.#job.stages[finished.stage];
-      const isDivided = stage?.division !== undefined;
-      const report = isDivided ? { ...finished, taskCount: this.#taskCountOf(stage) } : finished;
+      const stage = this.#stageOf(finished.stage);
+      const maySkipTasks = stage.division !== undefined || stage.keepVersion !== undefined;
+      const report = maySkipTasks ? { ...finished, taskCount: this.#taskCountOf(stage) } : finished;
       this.#reports.push(report);
-      this.#markKept(report.stage);
-      this.#dropReadOutputs(report.stage);
+      if (stage.keepAs !== undefined) this.kept.finishStage(stage, this.#outputsOf({ stage: stage.id }));
+      this.#dropReadOutputs(stage);
       this.#run.emitter.emit("stageFinished", { ...report, jobId: this.#run.jobId });
     }
     for (const task of effects.stops) {
@@ -223,7 +222,9 @@ class JobLoop<Block, R> {
   #launch(task: Launch): void {
     // Async, so that an attempt that throws before it returns a promise fails like any other.
     const attempt = async (): Promise<AttemptOutput<Block>> =>
-      this.#hasWork(task) ? this.#lane.runAttempt(task, this.#inputsOf(task)) : noOutput;
+      this.#hasWork(task)
+        ? this.#lane.runAttempt(task, this.#inputsOf(task))
+        : (this.kept.reuse(this.#stageOf(task.stage), task.partition) ?? noOutput);
     attempt().then(
       (output) => this.#onSuccess(task, output),
       (thrown: unknown) => this.#onFailure(task, thrown),
@@ -231,26 +232,27 @@ class JobLoop<Block, R> {
   }
 
   #onSuccess({ stage, partition, attempt }: TaskAttempt, output: AttemptOutput<Block>): void {
-    const dropped = output.slices.blocks;
-    if (this.#isOver) return this.#lane.drop(dropped);
+    if (this.#isOver) return this.#drop(output);
     const task = { stage, partition, attempt };
     const tooMany = this.#tooManyRows(task, output);
     if (tooMany !== undefined) {
-      this.#lane.drop(dropped);
+      this.#drop(output);
       return this.#cancel(tooMany);
     }
     const monotonicMs = this.#clock.monotonicMs();
     const effects = this.#scheduler.step({ kind: "succeeded", task, rowCount: output.rowCount, monotonicMs });
     // Another attempt was faster, and its output is in use.
     if (!effects.isAccepted) {
-      this.#lane.drop(dropped);
+      this.#drop(output);
       return this.#perform(effects);
     }
     const outputs = this.#outputs[stage];
     assert(outputs !== undefined, "a launched task belongs to a stage of the job");
     outputs[partition] = output;
-    (this.#notes[stage] ??= [])[partition] = output.notes;
-    if (this.#hasWork(task)) this.#tellFinished(task, output, monotonicMs);
+    if (output !== noOutput && !this.kept.isReused(output)) {
+      (this.#notes[stage] ??= [])[partition] = output.notes;
+      this.#tellFinished(task, output, monotonicMs);
+    }
     this.#perform(effects);
   }
 
@@ -303,9 +305,7 @@ class JobLoop<Block, R> {
 
   #onGone(isGone: (block: Block) => boolean): void {
     if (this.#isOver) return;
-    const lostKey = this.#readKeys().find((key) =>
-      this.#kept.get(key)?.some(({ slices }) => slices.blocks.some(isGone)),
-    );
+    const lostKey = this.kept.lose(isGone);
     if (lostKey !== undefined) return this.#cancel(keptLost(lostKey));
     const outputs = this.#outputs.flatMap((ofStage, stage) =>
       ofStage.flatMap((output, partition) => {
@@ -340,8 +340,15 @@ class JobLoop<Block, R> {
     return { divided: this.#divided[stage]?.[place], share: partition % sharesMax };
   }
 
-  /** Returns false for a task that has no share of a divided slice. Such a task does not run. */
+  #stageOf(id: number): Stage {
+    const stage = this.#job.stages[id];
+    assert(stage !== undefined, "the scheduler names only stages of the job");
+    return stage;
+  }
+
+  /** Returns false for a task that does not run: its output is kept already, or it has no share of a divided slice. */
   #hasWork(task: OutputName): boolean {
+    if (this.kept.findReusable(this.#stageOf(task.stage), task.partition) !== undefined) return false;
     const { divided, share } = this.#dividedOf(task);
     return share < (divided === undefined ? 1 : divided.cuts.length - 1);
   }
@@ -352,8 +359,7 @@ class JobLoop<Block, R> {
   }
 
   #inputsOf(task: TaskAttempt): readonly (readonly Block[])[] {
-    const stage = this.#job.stages[task.stage];
-    assert(stage !== undefined, "a launched task belongs to a stage of the job");
+    const stage = this.#stageOf(task.stage);
     const { divided, share } = this.#dividedOf(task);
     const { sharesMax = 1 } = stage.division ?? {};
     return stage.inputs.map((input, index) => {
@@ -392,60 +398,31 @@ class JobLoop<Block, R> {
   }
 
   #outputsOf(source: OutputSource): readonly AttemptOutput<Block>[] {
-    if ("kept" in source) {
-      const outputs = this.#kept.get(source.kept);
-      assert(outputs !== undefined, "kept outputs exist when the job starts");
-      return outputs;
-    }
+    if ("kept" in source) return this.kept.read(source.kept);
     return (this.#outputs[source.stage] ?? []).map((output) => {
       assert(output !== undefined, "a stage starts when the stages that it reads are complete");
       return output;
     });
   }
 
-  /** Keys of the kept outputs that this job reads. */
-  #readKeys(): string[] {
-    return this.#job.stages.flatMap(({ inputs }) =>
-      inputs.flatMap((input) => (input.kind === "rows" || !("kept" in input.from) ? [] : input.from.kept)),
-    );
-  }
-
-  #markKept(stageId: number): void {
-    const stage = this.#job.stages[stageId];
-    if (stage?.keepAs === undefined) return;
-    const outputs = this.#outputsOf({ stage: stageId });
-    const isInMemory = outputs.every(({ slices }) => slices.blocks.every((block) => this.#lane.isInMemory(block)));
-    if (stage.keepIn !== "memory" || isInMemory) this.#keepingStages.add(stageId);
-  }
-
-  /** Gives the outputs to keep to the executor. Outputs that were lost and not needed again are not kept. */
-  #keepOutputs(): string[] {
-    return [...this.#keepingStages].flatMap((id) => {
-      const { keepAs, partitionCount = 0 } = this.#job.stages[id] ?? {};
-      const outputs = this.#outputs[id] ?? [];
-      const whole = outputs.filter((output) => output !== undefined);
-      if (keepAs === undefined || whole.length < partitionCount) return [];
-      this.keptStages.add(id);
-      this.#run.kept.set(keepAs, whole);
-      return [keepAs];
-    });
-  }
-
   /** Drops the outputs that nothing reads after this stage: its own or those of its inputs. */
-  #dropReadOutputs(finishedId: number): void {
+  #dropReadOutputs(stage: Stage): void {
     if (this.#lane.watch !== undefined) return;
-    const stage = this.#job.stages[finishedId];
-    assert(stage !== undefined, "a finished stage belongs to the job");
     const readIds = stagesReadBy(stage);
     for (const id of readIds) this.#unfinishedReaders[id] = (this.#unfinishedReaders[id] ?? 0) - 1;
-    for (const id of [finishedId, ...readIds]) {
+    for (const id of [stage.id, ...readIds]) {
       const isResult = id === this.#job.stages.length - 1;
-      if (!isResult && this.#unfinishedReaders[id] === 0 && !this.#keepingStages.has(id)) this.#dropOutputs(id);
+      if (!isResult && this.#unfinishedReaders[id] === 0 && !this.kept.isKeeping(this.#stageOf(id)))
+        this.#dropOutputs(id);
     }
   }
 
+  #drop(output: AttemptOutput<Block> | undefined): void {
+    if (output !== undefined && !this.kept.isReused(output)) this.#lane.drop(output.slices.blocks);
+  }
+
   #dropOutputs(stageId: number): void {
-    for (const output of this.#outputs[stageId] ?? []) this.#lane.drop(output?.slices.blocks ?? []);
+    for (const output of this.#outputs[stageId] ?? []) this.#drop(output);
     this.#outputs[stageId] = [];
     this.#blocksBySlice.delete(stageId);
   }
@@ -467,7 +444,7 @@ class JobLoop<Block, R> {
   #collect(): JobOutputs<R> {
     const last = (this.#outputs.at(-1) ?? []).filter((output) => output !== noOutput);
     const results = last.map((output) => this.#run.read(blocksOfSlice((output ?? noOutput).slices, 0)));
-    return { results, notes: this.#notes.flat(2), kept: this.#keepOutputs(), stages: this.#reports };
+    return { results, notes: this.#notes.flat(2), kept: this.kept.keep(this.#outputs), stages: this.#reports };
   }
 }
 

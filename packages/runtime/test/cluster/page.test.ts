@@ -50,6 +50,7 @@ test("the state of the page follows from the events alone", async () => {
   expect(state.workers.get("w0")).toMatchObject({ state: "up", doneCount: 1, running: new Set(["j1.0.1"]) });
   expect(state.workers.get("w1")?.state).toBe("lost");
   expect(state.jobs.get("j1")).toMatchObject({ state: "running", name: "<b>count</b>" });
+  expect(state.jobs.get("j1")).toMatchObject({ stages: new Map([[0, { slowest: { partition: 0 } }]]) });
   expect(state.notices.at(-1)?.text).toBe("worker w1 is lost: killed");
   expect(state.streams.get("s1")).toMatchObject({ state: "running", rowCount: 5 });
   // Only a stream that reports to the next master still runs.

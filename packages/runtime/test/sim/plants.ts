@@ -60,8 +60,8 @@ export const plants: readonly Plant[] = [
   ]),
   planted(1, "outputs of ended jobs stay", lane, ["pool.dropStages(stages", "void (stages"]),
   planted(608, "blocks that cannot be fetched are asked for again", lane, [
-    'tellGone?.((block) => block.kind === "held" && names.has(nameOf(block)));',
-    "",
+    "(names.has(nameOf(block)) || down.has(block.worker))",
+    "names.size + down.size < 0",
   ]),
   planted(1, "the end before the results", connection, [
     "const to = channel;\n",
@@ -83,13 +83,17 @@ export const plants: readonly Plant[] = [
   planted(8, "a late registration counts", pool, ["registration.linkNumber < known.linkNumber", "false"]),
   planted(149, "a late greeting of a driver counts", connection, ["if (linkNumber < newestLink) return false;", ""]),
   planted(19, "the end of a term reaches the workers", term, ["() => void this.close(), {", "() => undefined, {"]),
-  planted(107, "what was kept is kept although parts are lost", "executor/run-job.ts", [
-    "whole.length < partitionCount",
-    "partitionCount < 0",
+  planted(107, "what was kept is kept although parts are lost", "executor/job-kept.ts", [
+    "if (next.version === undefined && !isComplete(next)) return false;",
+    "if (!isComplete(next)) return kept.set(key, { ...next, outputs: remainingOf(next) }).has(key);",
   ]),
   planted(199, "what a failed job would have kept stays", lane, [
     "!keptStages.has(stage.id)",
     "stage.keepAs === undefined",
+  ]),
+  planted(14, "a cache that loses a worker runs again whole", "executor/kept.ts", [
+    "if (kept.version === undefined) {",
+    "if (kept.version !== null) {",
   ]),
   planted(2, "what was kept and is released stays", kept, ["pool.dropStages(stageKeysOf(tasks));", ""]),
   planted(691, "what a job keeps is looked for while it runs again", kept, [
@@ -131,8 +135,8 @@ export const plants: readonly Plant[] = [
   ]),
   planted(585, "tasks begin although their job is over", "cluster/master/run-logged-job.ts", ["lane.stopAll();", ""]),
   planted(1, "each share of a slice reads all of it", "executor/run-job.ts", [
-    "all.slice(divided.cuts[share], divided.cuts[share + 1])",
-    "all.slice()",
+    ".slice(divided.cuts[share], divided.cuts[share + 1])",
+    ".slice()",
   ]),
   planted(3, "exclusions end with the term", term, ["exclusions: exclusionsIn(log.state, clock),", "exclusions: [],"]),
   planted(49, "the last worker is excluded too", exclusions, ["return isOther;", "return true;"]),

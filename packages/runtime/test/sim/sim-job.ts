@@ -65,8 +65,8 @@ export function sliceOf(stage: number, partition: number, slice: number, read: r
 }
 
 /** Returns the same job, but keeps the output of its first stage under a key. */
-export function keeping(job: JobGraph, key: string): JobGraph {
-  return { ...job, stages: job.stages.map((stage) => (stage.id === 0 ? { ...stage, keepAs: key } : stage)) };
+export function keeping(job: JobGraph, keep: Pick<Stage, "keepAs" | "keepVersion">): JobGraph {
+  return { ...job, stages: job.stages.map((stage) => (stage.id === 0 ? { ...stage, ...keep } : stage)) };
 }
 
 /** Returns a job that reads the kept output of an earlier one. */

@@ -10,6 +10,7 @@ import type { JobEvents } from "../../src/core/job-events.ts";
 import { RuntimeError } from "../../src/runtime-error.ts";
 import { decodeFrame } from "../../src/cluster/wire/messages.ts";
 import { MasterJudge, Violation } from "./judge.ts";
+import { loseWorkerOfCache, type CacheWorld } from "./sim-cache.ts";
 import { expectedOutputs, keeping, randomJob, readingJob, type Outputs } from "./sim-job.ts";
 import { createLinkPair, type LinkPair, type LinkSpy } from "./sim-link.ts";
 import { LogStore, openSimLog, type SimLog } from "./sim-log.ts";
@@ -86,6 +87,7 @@ export class SimWorld {
   readonly #store = new LogStore();
   /** Some runs have tasks that take longer than a lease. */
   readonly #slowness: number;
+  readonly #losesCache: boolean;
   readonly #workers: Map<string, SimWorker> = new Map();
   readonly #workerLinks: Map<SimWorker, LinkPair> = new Map();
   /** Members whose sessions are alive in the coordination service. */
@@ -117,6 +119,7 @@ export class SimWorld {
     this.#prng = createPrng(Math.imul(seed, 0x9e37_79b1) ^ 0x5bd1_e995);
     this.#store.isFenced = isFenced;
     this.#slowness = this.#below(4) === 0 ? 8 : 1;
+    this.#losesCache = seed % 5 === 4;
   }
 
   async run(): Promise<ClusterReport> {
@@ -125,6 +128,7 @@ export class SimWorld {
       this.#elect();
       for (let count = 2 + this.#below(3); count > 0; count -= 1) this.#startWorker();
       for (let count = 1 + this.#below(2); count > 0; count -= 1) this.#startDriver();
+      if (this.#losesCache) void this.#runCache();
       for (let count = this.#below(6); count > 0; count -= 1) {
         this.#after(this.#below(faultsUntilMs), () => this.#doHarm());
       }
@@ -320,13 +324,13 @@ export class SimWorld {
     this.#after(50 + this.#below(500), () => this.#startWorker());
   }
 
-  #openDriver(name: string): Driver {
+  #openDriver(name: string, emitter = new EventEmitter<JobEvents>()): Driver {
     const driver: Driver = {
       name,
       connection: createMasterConnection({
         program: createDriverProgram("simulation", {}),
         driver: name,
-        emitter: new EventEmitter<JobEvents>(),
+        emitter,
         masterWaitMs: 20_000,
         clock: this.#time,
       }),
@@ -405,11 +409,38 @@ export class SimWorld {
     if (this.#below(3) > 0) return void (await this.#runJob(driver, job, []));
     this.#openJobs += 1;
     const key = `${name} kept`;
-    const hasSucceeded = await this.#runJob(driver, keeping(job, key), []);
+    const hasSucceeded = await this.#runJob(driver, keeping(job, { keepAs: key }), []);
     const [kept = []] = expectedOutputs(job);
     if (hasSucceeded) await this.#runJob(driver, readingJob(this.#prng, `${name}+`, key), kept);
     else this.#openJobs -= 1;
     if (this.#below(2) === 0) driver.connection.release(key);
+  }
+
+  async #runCache(): Promise<void> {
+    const events = new EventEmitter<JobEvents>();
+    const driver = this.#openDriver("cache", events);
+    this.#drivers.push(driver);
+    const world: CacheWorld = {
+      prng: this.#prng,
+      events,
+      run: (job, kept) => {
+        this.#openJobs += 1;
+        return this.#runJob(driver, job, kept);
+      },
+      kill: (name) => {
+        const worker = this.#workers.get(name);
+        this.#count("workerKilled");
+        if (worker !== undefined) this.#killWorker(worker);
+        return new Promise((resolve) => this.#after(this.#below(2 * graceMs), resolve));
+      },
+      isIntact: (name) => {
+        const { workerCut, workerLeft, masterDeposed, driverAway } = this.faults;
+        return this.#workers.get(name)?.isAlive === true && workerCut + workerLeft + masterDeposed + driverAway === 0;
+      },
+    };
+    this.#openJobs += 1;
+    await loseWorkerOfCache(world, "cache").catch((thrown: unknown) => (this.#problem ??= thrown));
+    this.#openJobs -= 1;
   }
 
   async #runJob(driver: Driver, job: JobGraph, kept: Outputs): Promise<boolean> {

@@ -131,7 +131,7 @@ const library: LoginLibrary = {
   name: "@aws-sdk/credential-provider-node",
   service: "S3",
   ifMissing:
-    "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or a profile in ~/.aws/credentials; for roles and single sign-on, install @aws-sdk/credential-provider-node",
+    "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or a profile in ~/.aws/credentials; for roles and single sign-on, run npm install @aws-sdk/credential-provider-node",
   ifFailed: "check the profile, or set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY",
 };
 

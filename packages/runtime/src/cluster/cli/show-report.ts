@@ -17,8 +17,9 @@ export function showWorkers({ workers }: MasterReport): string {
   return [table(["worker", "address", "slots busy", "state", "host"], rows), ...why].join("");
 }
 
-function stateOf({ isUp, isPaused, exclusions }: MasterReport["workers"][number]): string {
+function stateOf({ isUp, isPaused, isDraining, exclusions }: MasterReport["workers"][number]): string {
   if (!isUp) return "link down";
+  if (isDraining) return "draining";
   if (exclusions.some(({ stage }) => stage === undefined)) return "excluded";
   return isPaused ? "waits for memory" : "up";
 }
@@ -60,6 +61,7 @@ const stageColumns: Readonly<Record<string, (stage: JobStageReport) => Cell | un
   "p50 ms": ({ took, ran = took }) => ran?.medianMs,
   "p95 ms": ({ took, ran = took }) => ran?.p95Ms,
   "longest ms": ({ took, ran = took }) => ran?.longestMs,
+  "slowest partition": ({ slowestPartition }) => slowestPartition,
 };
 
 function titleOf({ name, label }: JobReport): string {

@@ -1,6 +1,7 @@
 import { hostname } from "node:os";
 import { randomUUID } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
+import type { Link } from "@tutti/link";
 import {
   checkOptions,
   linkSignals,
@@ -21,7 +22,7 @@ import { RuntimeError } from "../../runtime-error.ts";
 import { captureJob } from "../wire/captured-job.ts";
 import { installedVersions, packagesField } from "../wire/package-versions.ts";
 import { type ClusterSecurity, linkOptions, securityNames } from "../wire/cluster-link.ts";
-import { type CoordOptions, endOf, openCoord, sessionNames } from "../coordination/coord-place.ts";
+import { type CoordOptions, endOf, loadCoord, openCoord, sessionNames } from "../coordination/coord-place.ts";
 import { followMaster } from "../coordination/follow-master.ts";
 import { watchElection } from "../coordination/leader-watch.ts";
 import type { DetachOptions } from "./driver-jobs.ts";
@@ -115,12 +116,16 @@ export async function connectCluster(coord: string, options: ConnectClusterOptio
   checkOptions("connectCluster", options, driverOptionNames);
   checkLogger("connectCluster", options?.logger);
   options = withValidCallback("connectCluster", options ?? {}, "onEvent");
+  await loadCoord();
   const { slotsMin = 1, masterWaitMs = 30_000 } = options;
   const onEvent = eventListenerOf(options);
   const driver = randomUUID();
   const emitter = createJobEmitter();
   const program = createDriverProgram("connectCluster", options, driver);
-  const connection = createMasterConnection({ driver, program, emitter, masterWaitMs });
+  /** Why there is no link to a master. */
+  let problem = `the coordination service at ${coord} has not responded`;
+  const onProblem = (line: string): void => onEvent((problem = line));
+  const connection = createMasterConnection({ driver, program, emitter, masterWaitMs, explain: () => problem });
   const closing = new AbortController();
   const about = {
     role: "driver",
@@ -134,10 +139,15 @@ export async function connectCluster(coord: string, options: ConnectClusterOptio
     while (!closing.signal.aborted) {
       try {
         await followElected({ ...options, coord }, closing.signal, async (leaders, until) => {
-          await followMaster({ leaders, options: link, serve: (one) => connection.serve(one, until), onEvent }, until);
+          problem = `no master is elected at ${coord}, so check that one is running`;
+          const serve = async (one: Link): Promise<void> => {
+            await connection.serve(one, until);
+            problem = "the link to the last master was lost, and no other one has taken over";
+          };
+          await followMaster({ leaders, options: link, serve, onEvent: onProblem }, until);
         });
       } catch (thrown) {
-        if (!closing.signal.aborted) onEvent(`the coordination service cannot be reached: ${String(thrown)}`);
+        if (!closing.signal.aborted) onProblem(`the coordination service cannot be reached: ${String(thrown)}`);
       }
       await delay(200, undefined, { signal: closing.signal }).catch(() => undefined);
     }

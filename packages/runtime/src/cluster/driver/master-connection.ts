@@ -38,12 +38,15 @@ export interface MasterConnectionOptions {
   readonly emitter: EventEmitter<JobEvents>;
   /** How long requests wait for a master. */
   readonly masterWaitMs: number;
+  /** Returns why there is no link to a master, for the error at a timeout. */
+  readonly explain?: () => string;
   /** For simulators. Default: {@link processClock}. */
   readonly clock?: Clock;
 }
 
 export function createMasterConnection(options: MasterConnectionOptions): MasterConnection {
   const { driver, emitter, masterWaitMs, clock = processClock } = options;
+  const { explain = () => "check that a master is running" } = options;
   const batches = new Map<string, PromiseWithResolvers<WorkerAnswer> & { readonly onNote: (note: CallNote) => void }>();
   const slotWaiters = new Set<() => void>();
   /** Released keys that no master knows about yet. */
@@ -57,7 +60,17 @@ export function createMasterConnection(options: MasterConnectionOptions): Master
   let isClosed = false;
   let stopWaiting: (() => void) | undefined;
 
-  const send = (message: FromDriver): void => channel?.send(message);
+  /** Number of the used packages that the current master knows. */
+  let sentPackageCount = 0;
+
+  const send = (message: FromDriver): void => {
+    const packages = options.program.packages.versions;
+    if (welcomed && sentPackageCount < packages.length) {
+      channel?.send({ kind: "packages", packages });
+      sentPackageCount = packages.length;
+    }
+    channel?.send(message);
+  };
   const checkOpen = (what: string): void => {
     if (isClosed) throw new RuntimeError("executor-closed", `cannot run ${what}: the executor is closed`);
   };
@@ -77,7 +90,8 @@ export function createMasterConnection(options: MasterConnectionOptions): Master
     stopWaiting?.();
     if (isClosed) return;
     stopWaiting = clock.after(masterWaitMs, () => {
-      failAll(new RuntimeError("no-master", `no master of the cluster could be reached for ${masterWaitMs} ms`));
+      const what = `no master of the cluster could be reached for ${masterWaitMs} ms; ${explain()}`;
+      failAll(new RuntimeError("no-master", what));
     });
   };
 
@@ -131,6 +145,7 @@ export function createMasterConnection(options: MasterConnectionOptions): Master
 
   const welcome = (): void => {
     welcomed = true;
+    sentPackageCount = 0;
     stopWaiting?.();
     jobs.askAgain();
     for (const key of unreleased) send({ kind: "release", key });
@@ -145,8 +160,11 @@ export function createMasterConnection(options: MasterConnectionOptions): Master
     slotCount: () => slots,
     untilSlots(count) {
       const asked = Promise.withResolvers<void>();
-      const what = `timed out after ${masterWaitMs} ms waiting for ${count} slots; check that a master and workers are running`;
-      const cancel = clock.after(masterWaitMs, () => asked.reject(new RuntimeError("timeout", what)));
+      const cancel = clock.after(masterWaitMs, () => {
+        const why = welcomed ? `the master has ${slots}, so check that workers are running` : explain();
+        const what = `timed out after ${masterWaitMs} ms waiting for ${count} slots; ${why}`;
+        asked.reject(new RuntimeError("timeout", what));
+      });
       const check = (): void => {
         if (slots < count) return;
         cancel();

@@ -10,7 +10,11 @@ import { RuntimeError } from "../../runtime-error.ts";
 import type { DriverProgram } from "../wire/driver-program.ts";
 
 /** Runs calls on the workers that jobs use, too. */
-export function createClusterCalls(pool: WorkerPool, program: DriverProgram): CallLane<SentFunction> {
+export function createClusterCalls(
+  pool: WorkerPool,
+  program: DriverProgram,
+  checkVersions: (worker: WorkerHandle) => void,
+): CallLane<SentFunction> {
   const functions = createClusterFunctions(program, "", (keys) => {
     for (const worker of pool.all()) worker.forget(keys);
   });
@@ -29,6 +33,7 @@ export function createClusterCalls(pool: WorkerPool, program: DriverProgram): Ca
       const end = withWorker(start, async (borrowed, isShared) => {
         if (isAbandoned) throw new RuntimeError("canceled", "the calls were canceled");
         worker = borrowed;
+        checkVersions(worker);
         const place = { id, beside: isShared ? prefix + start.beside : undefined };
         const aborts = start.aborts.follow((abort) => borrowed.channel.send({ kind: "abort", id, abort }));
         return batchEndOf(

@@ -29,6 +29,7 @@ import { withBoundPort, withParsedAddresses } from "../wire/address-options.ts";
 import { addressToAdvertise } from "../wire/own-address.ts";
 import { createAdmission } from "./admission.ts";
 import { checkSpeculationNames, speculationOf, type SpeculationSettings } from "./speculation.ts";
+import { createVersionCheck } from "./version-check.ts";
 import { WorkerPool, disposeValues } from "./worker-pool.ts";
 import { createDriverProgram, programNames, type ProgramOptions } from "../wire/driver-program.ts";
 import { WorkerSupervisor } from "../launch/supervise-workers.ts";
@@ -93,8 +94,9 @@ export interface ClusterExecutor extends Executor {
 }
 
 /**
- * Runs jobs and calls on worker processes that register here, on this machine or others. If a worker dies, only its
- * outputs are recomputed. This process is the only master: when it ends, its jobs end.
+ * Runs jobs and calls on worker processes that register here, on this machine or others. If a worker dies, running jobs
+ * recompute only its outputs. A cache loses only the worker's partitions, unless it depends on a shuffle, a frame or changed files; it is
+ * then recomputed whole. This process is the only master: when it ends, its jobs end.
  *
  * ```ts no-run
  * import { startClusterExecutor } from "@tutti/runtime/cluster";
@@ -128,6 +130,11 @@ async function openClusterExecutor(options: ClusterExecutorOptions): Promise<Clu
     onWarning: (warning) => reportWarning(warning, options.logger),
     explain: () => supervisor?.reason(),
   });
+  const checkVersions = createVersionCheck({
+    used: () => program.packages.versions,
+    warn: (warning) => reportWarning(warning, options.logger),
+  });
+  emitter.on("taskStarted", ({ worker }) => checkVersions(pool.get(worker)));
   const warnings: string[] = [];
   const admission = createAdmission(options, (line) => {
     warnings.push(line);
@@ -182,7 +189,7 @@ async function openClusterExecutor(options: ClusterExecutorOptions): Promise<Clu
     slotCount: pool.slotCount(),
     isRemote: true,
     speculation,
-    calls: createClusterCalls(pool, program),
+    calls: createClusterCalls(pool, program, checkVersions),
     openLane: (job) => openClusterLane(captureJob(job, program), { pool, jobKey: `j${(laneCount += 1)}` }),
     drop: (blocks) => pool.drop(blocks),
     watchBlocks: (onGone) =>

@@ -3,7 +3,7 @@ import type { EventEmitter } from "eventemitter3";
 import type { Bundle } from "../../shipping/project/bundle.ts";
 import type { JobEvents } from "../../core/job-events.ts";
 import type { StreamReport } from "../../core/stream-report.ts";
-import type { AttemptOutput } from "../../executor/lane.ts";
+import type { KeptByKey } from "../../executor/kept.ts";
 import { portError } from "../../executor/portable-error.ts";
 import { RuntimeError } from "../../runtime-error.ts";
 import type { DriverWarning } from "../../shipping/state/expected-state.ts";
@@ -12,13 +12,15 @@ import type { Channel } from "../wire/channel.ts";
 import type { DetachAnswer, DriverEvent, FromDriver, JobEnd, SentJob } from "../wire/driver-messages.ts";
 import { holdBroadcast, type HeldBroadcast } from "../wire/held-broadcast.ts";
 import type { ClusterBlock, FunctionAnnouncement } from "../wire/messages.ts";
+import type { PackageVersion } from "../wire/used-packages.ts";
+import { createVersionCheck } from "./version-check.ts";
 import { disposeValues, leasesOf, type WorkerPool } from "./worker-pool.ts";
 
 /** A driver, over all its links. Its broadcasts, functions and kept outputs stay for as long as it may reconnect. */
 export interface DriverConnection {
   readonly driver: string;
   /** Outputs that its jobs kept, by key. */
-  readonly kept: Map<string, readonly AttemptOutput<ClusterBlock>[]>;
+  readonly kept: KeptByKey<ClusterBlock>;
   /** The last report of each of its queries on streams. */
   readonly streams: Map<string, StreamReport>;
   /**
@@ -50,7 +52,8 @@ export type PartKind =
   | "forget"
   | "calls"
   | "abort"
-  | "cancel";
+  | "cancel"
+  | "packages";
 
 export function createDriverConnection(driver: string, pool: WorkerPool): DriverConnection {
   const broadcasts = new Map<string, HeldBroadcast>();
@@ -61,6 +64,10 @@ export function createDriverConnection(driver: string, pool: WorkerPool): Driver
   const batchAborts = new Map<string, BatchAborts>();
   let channel: Channel | undefined;
   let newestLink = 0;
+
+  let packages: readonly PackageVersion[] = [];
+  const warn = (warning: DriverWarning): void => channel?.send({ ...warning, kind: "warning", driver });
+  const checkVersions = createVersionCheck({ used: () => packages, warn });
 
   const broadcastsOf = (ids: readonly string[]): HeldBroadcast[] =>
     ids.map((id) => {
@@ -82,6 +89,7 @@ export function createDriverConnection(driver: string, pool: WorkerPool): Driver
     try {
       await withWorker(batch, async (worker, isShared) => {
         if (!calls.has(id)) throw new RuntimeError("canceled", "the calls were canceled");
+        checkVersions(worker);
         const place = { id: prefix + id, beside: isShared ? prefix + batch.beside : undefined };
         calls.set(id, () => worker.channel.send({ kind: "cancel", ids: [place.id] }));
         for (const { key } of batch.calls) {
@@ -133,8 +141,11 @@ export function createDriverConnection(driver: string, pool: WorkerPool): Driver
       });
       return { graph, code: assembled };
     },
-    tell: (event, request) => channel?.send({ kind: "event", request, event }),
-    warn: (warning) => channel?.send({ ...warning, kind: "warning", driver }),
+    tell(event, request) {
+      if (event.name === "taskStarted") checkVersions(pool.get(event.told.worker));
+      channel?.send({ kind: "event", request, event });
+    },
+    warn,
     tellSlots: (slotCount) => channel?.send({ kind: "slots", slotCount }),
     tellDetached: (request, answer) => channel?.send({ kind: "detached", request, ...answer }),
     async deliver(request, end, results) {
@@ -173,6 +184,9 @@ export function createDriverConnection(driver: string, pool: WorkerPool): Driver
           break;
         case "cancel":
           for (const id of message.ids) calls.get(id)?.();
+          break;
+        case "packages":
+          ({ packages } = message);
           break;
         case "stage":
           throw new RuntimeError("invalid-argument", "unexpected stage announcement from a driver");

@@ -22,6 +22,7 @@ interface Counts {
   readonly startedAtMs: Map<string, number>;
   readonly tookMs: number[];
   readonly ranMs: number[];
+  slowest?: { readonly partition: number; readonly ms: number };
 }
 
 /** The stages of the jobs of one term. */
@@ -82,7 +83,9 @@ function countStages(emitter: EventEmitter<JobEvents>): () => readonly JobStageR
     const attempt = `${task.partition}.${task.attempt}`;
     const elapsedMs = task.atMs - (startedAtMs.get(attempt) ?? task.atMs);
     tookMs.push(elapsedMs);
-    ranMs.push(task.ranMs ?? elapsedMs);
+    const ms = task.ranMs ?? elapsedMs;
+    ranMs.push(ms);
+    if (ms > (counts.slowest?.ms ?? -1)) counts.slowest = { partition: task.partition, ms };
     startedAtMs.delete(attempt);
   });
   emitter.on("taskFailed", ({ stage }) => {
@@ -90,11 +93,12 @@ function countStages(emitter: EventEmitter<JobEvents>): () => readonly JobStageR
     if (counts !== undefined) counts.totals.failedCount += 1;
   });
   return () =>
-    [...stages.values()].map(({ about, totals, tookMs, ranMs }) => ({
+    [...stages.values()].map(({ about, totals, tookMs, ranMs, slowest }) => ({
       ...about,
       ...totals,
       took: timesOf(tookMs),
       ran: timesOf(ranMs),
+      slowestPartition: slowest?.partition,
     }));
 }
 

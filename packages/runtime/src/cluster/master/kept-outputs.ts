@@ -1,6 +1,7 @@
 import type { Clock } from "../../clock.ts";
+import type { JobGraph } from "../../core/job.ts";
 import { jobOf } from "../../core/master-state.ts";
-import { forgetLost } from "../../executor/base-executor.ts";
+import { forgetLost, isComplete, remainingOf, type Kept } from "../../executor/kept.ts";
 import type { AttemptOutput } from "../../executor/lane.ts";
 import { outputOf } from "./worker-lane.ts";
 import type { DriverConnection } from "./driver-connections.ts";
@@ -15,8 +16,8 @@ import type { WorkerPool } from "./worker-pool.ts";
 export interface KeptOutputs {
   /** Stages whose outputs must stay until their driver has reconnected or is given up. */
   stageKeys(): readonly string[];
-  /** Logs the outputs that a job kept under these keys. Returns the keys whose outputs still exist. */
-  write(connection: DriverConnection, keys: readonly string[]): Promise<readonly string[]>;
+  /** Logs the outputs that a job has kept, and frees those that they replace. */
+  write(connection: DriverConnection, job: JobGraph): Promise<void>;
   /** Looks for outputs of earlier terms on the workers, for a driver that has reconnected. */
   recover(connection: DriverConnection): Promise<void>;
   release(connection: DriverConnection, key: string): void;
@@ -38,16 +39,17 @@ export interface KeptOutputsParts {
 export function createKeptOutputs({ pool, log, recovered, runningJobs, clock }: KeptOutputsParts): KeptOutputs {
   const stageKeysOf = (tasks: readonly string[]): string[] => [...new Set(tasks.flatMap((id) => stageKeyOf(id) ?? []))];
 
-  /** Frees outputs. Does not wait for the log. */
-  const free = (key: string, tasks: readonly string[]): void => {
+  const loggedTasksOf = (key: string): readonly string[] => log.state.kept.get(key)?.tasks ?? [];
+
+  /** Frees the logged outputs of a key, and those that are not logged yet. Does not wait for the log. */
+  const free = (key: string, outputs: readonly AttemptOutput<ClusterBlock>[] = []): void => {
+    const tasks = [...loggedTasksOf(key), ...outputs.flatMap(({ task }) => task ?? [])];
     pool.dropStages(stageKeysOf(tasks));
     log.append({ kind: "released", key }).catch(() => undefined);
   };
 
-  const tellLost = (connection: DriverConnection, key: string, tasks: readonly string[]): void => {
-    free(key, tasks);
+  const tellLost = (connection: DriverConnection, key: string): void =>
     connection.tell({ name: "keptLost", told: { key, atMs: clock.monotonicMs() } });
-  };
 
   const outputOfTask = async (id: string): Promise<AttemptOutput<ClusterBlock> | undefined> => {
     const found = pool.inherited(partitionIdOfTask(id)).find((one) => one.id === id);
@@ -57,13 +59,16 @@ export function createKeptOutputs({ pool, log, recovered, runningJobs, clock }: 
 
   return {
     stageKeys: () => [...log.state.kept.values()].flatMap(({ tasks }) => stageKeysOf(tasks)),
-    async write(connection, keys) {
-      for (const key of keys) {
-        const tasks = connection.kept.get(key)?.flatMap(({ task }) => task ?? []);
-        if (tasks !== undefined) await log.append({ kind: "kept", key, driver: connection.driver, tasks });
+    async write({ kept, driver }, { stages }) {
+      for (const key of stages.flatMap(({ keepAs }) => keepAs ?? [])) {
+        const { outputs, version } = kept.get(key) ?? {};
+        if (outputs === undefined) continue;
+        const tasks = outputs.map((output) => output?.task ?? "");
+        const needed = new Set(stageKeysOf(tasks));
+        const replaced = stageKeysOf(loggedTasksOf(key)).filter((stageKey) => !needed.has(stageKey));
+        await log.append({ kind: "kept", key, driver, tasks, version });
+        if (replaced.length > 0) pool.dropStages(replaced);
       }
-      // A worker may have been lost meanwhile.
-      return keys.filter((key) => connection.kept.has(key));
     },
     async recover(connection) {
       // A job that runs again keeps its outputs again, and its tasks have the same names.
@@ -74,33 +79,28 @@ export function createKeptOutputs({ pool, log, recovered, runningJobs, clock }: 
       );
       if (missing.length === 0) return;
       await recovered;
-      for (const { key, tasks } of missing) {
-        const outputs = await Promise.all(tasks.map(outputOfTask));
-        const whole = outputs.filter((output) => output !== undefined);
-        if (whole.length === outputs.length) connection.kept.set(key, whole);
-        else tellLost(connection, key, tasks);
+      for (const { key, tasks, version } of missing) {
+        const kept: Kept<ClusterBlock> = { outputs: await Promise.all(tasks.map(outputOfTask)), version };
+        if (version !== undefined || isComplete(kept)) connection.kept.set(key, kept);
+        else free(key);
+        if (!isComplete(kept)) tellLost(connection, key);
       }
     },
     release(connection, key) {
-      const outputs = connection.kept.get(key) ?? [];
+      free(key, remainingOf(connection.kept.get(key)));
       connection.kept.delete(key);
-      free(
-        key,
-        outputs.flatMap(({ task }) => task ?? []),
-      );
     },
     releaseAll(driver) {
-      for (const one of [...log.state.kept.values()]) if (one.driver === driver) free(one.key, one.tasks);
+      for (const one of [...log.state.kept.values()]) if (one.driver === driver) free(one.key);
     },
     forgetLost(connection, worker) {
       const isGone = (block: ClusterBlock): boolean => block.kind === "held" && block.worker === worker;
-      forgetLost(connection.kept, isGone, (key, outputs) => {
-        tellLost(
-          connection,
-          key,
-          outputs.flatMap(({ task }) => task ?? []),
-        );
-      });
+      for (const key of connection.kept.keys()) {
+        const forgotten = forgetLost(connection.kept, key, isGone);
+        if (forgotten.length === 0) continue;
+        if (!connection.kept.has(key)) free(key, forgotten);
+        tellLost(connection, key);
+      }
     },
   };
 }

@@ -8,6 +8,7 @@ import type { JobOutcome, LoggedJob } from "../../core/master-state.ts";
 import type { SpeculationOptions } from "../../core/scheduler.ts";
 import { checkJob } from "../../executor/check-job.ts";
 import { describeFailure } from "../../executor/job-errors.ts";
+import { isComplete } from "../../executor/kept.ts";
 import { portError } from "../../executor/portable-error.ts";
 import type { JobOutputs } from "../../executor/run-job.ts";
 import { RuntimeError } from "../../runtime-error.ts";
@@ -339,7 +340,9 @@ class Term implements MasterTerm {
         close: (outcome, closeLane) => this.#close(running, outcome, closeLane),
       },
     );
-    return { ...outputs, kept: await this.#kept.write(connection, outputs.kept) };
+    await this.#kept.write(connection, sent.graph);
+    // A worker may have been lost meanwhile.
+    return { ...outputs, kept: outputs.kept.filter((key) => isComplete(connection.kept.get(key))) };
   }
 
   /**
@@ -468,11 +471,11 @@ class Term implements MasterTerm {
     });
     const monotonicMs = this.#parts.clock.monotonicMs();
     const workers = [...this.#pool.all()].map((one): WorkerReport => {
-      const { id, host, port, slotCount, busySlotCount, isUp, isPaused, residentBytes } = one;
+      const { id, host, port, slotCount, busySlotCount, isUp, isPaused, isDraining, residentBytes } = one;
       const exclusions = this.#pool.exclusionsOf(id).map(({ stageKey, reason, untilMs }) => {
         return { stage: stageKey, reason, forMs: Math.max(0, Math.round(untilMs - monotonicMs)) };
       });
-      const state = { isUp, isPaused, exclusions, residentBytes };
+      const state = { isUp, isPaused, isDraining, exclusions, residentBytes };
       return {
         worker: id,
         host: one.channel.link.peer.about?.["machine"] ?? host,

@@ -3,7 +3,7 @@ import type { Clock } from "../../clock.ts";
 import type { JobEvents } from "../../core/job-events.ts";
 import type { JobOutcome, LoggedJob } from "../../core/master-state.ts";
 import type { SpeculationOptions } from "../../core/scheduler.ts";
-import type { AttemptOutput } from "../../executor/lane.ts";
+import type { KeptByKey } from "../../executor/kept.ts";
 import { runStages, type JobOutputs } from "../../executor/run-job.ts";
 import type { CapturedJob } from "../wire/captured-job.ts";
 import { openClusterLane } from "./worker-lane.ts";
@@ -27,7 +27,7 @@ export interface LoggedRun {
   readonly logged: LoggedJob | undefined;
   readonly emitter: EventEmitter<JobEvents>;
   /** Outputs that earlier jobs kept, and to which this job adds its own. */
-  readonly kept: Map<string, readonly AttemptOutput<ClusterBlock>[]>;
+  readonly kept: KeptByKey<ClusterBlock>;
   readonly cancel: AbortSignal;
   /** Ends the job. Call `closeLane` when no other master could need its outputs: it lets the workers delete them. */
   readonly close: (outcome: () => JobOutcome, closeLane: () => Promise<void>) => Promise<void>;

@@ -14,6 +14,8 @@ import {
   type ToWorker,
   type WorkerAnswer,
 } from "../wire/messages.ts";
+import { introducedPackages } from "../wire/package-versions.ts";
+import type { PackageVersion } from "../wire/used-packages.ts";
 
 type OnNote = (note: CallNote) => void;
 
@@ -23,6 +25,8 @@ export interface WorkerHandle extends WorkerLoad, Omit<Announcer, "reset" | "clo
   /** Address on which others fetch its blocks. */
   readonly host: string;
   readonly port: number;
+  /** The packages that were installed when it started. */
+  readonly packages: readonly PackageVersion[];
   /** The current link. */
   readonly channel: Channel;
   /** Deletes the files of these ranges. */
@@ -107,6 +111,7 @@ export function createWorkerHandle(
   const worker: PoolWorker = {
     ...about,
     ...announcer,
+    packages: registration.packages ?? introducedPackages(first.link.peer.about),
     isUp: true,
     isDraining: registration.isDraining,
     isPaused: false,
@@ -152,8 +157,9 @@ export function createWorkerHandle(
         for (const id of ids) inheritedDone.delete(id);
       }
     },
-    attach(next, { running, done, has, linkNumber }) {
+    attach(next, { running, done, has, linkNumber, isDraining }) {
       worker.linkNumber = linkNumber;
+      worker.isDraining = isDraining;
       channel.link.destroy();
       channel = next;
       worker.isUp = true;

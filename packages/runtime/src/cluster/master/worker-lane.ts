@@ -170,7 +170,9 @@ export function openClusterLane(job: CapturedJob, options: ClusterLaneOptions): 
       return error instanceof RuntimeError && faultsOfWorkers.has(error.code) ? blamed(error, where) : error;
     }
     const names = new Set(lost.map(nameOf));
-    tellGone?.((block) => block.kind === "held" && names.has(nameOf(block)));
+    // The other blocks of a disconnected worker would be missed one by one, and each loss counts as a run of their stage.
+    const down = new Set(lost.flatMap(({ worker }) => (pool.get(worker)?.isUp === true ? [] : worker)));
+    tellGone?.((block) => block.kind === "held" && (names.has(nameOf(block)) || down.has(block.worker)));
     return new RuntimeError("block-lost", withoutCode(error.message), { cause: error });
   };
 

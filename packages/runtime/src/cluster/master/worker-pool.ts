@@ -232,6 +232,11 @@ export class WorkerPool {
     for (const worker of this.#workers.values()) worker.channel.send({ kind: "dropStages", stageKeys });
   }
 
+  /** undefined: the worker is lost. */
+  get(id: string): PoolWorker | undefined {
+    return this.#workers.get(id);
+  }
+
   all(): Iterable<PoolWorker> {
     return this.#workers.values();
   }

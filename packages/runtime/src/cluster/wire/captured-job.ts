@@ -21,12 +21,13 @@ export interface StageCode {
 }
 
 /** Captures all functions of a job. Throws `cannot-travel`. */
-export function captureJob(job: JobGraph, { snapshot, watch }: DriverProgram): CapturedJob {
+export function captureJob(job: JobGraph, { snapshot, packages, watch }: DriverProgram): CapturedJob {
   const captured = job.stages.map((stage) => captureWithState(stage.closures, watch));
   const bundle = snapshot.bundleFor({
     modules: captured.flatMap(({ modules }) => modules),
     loaderUrls: [...captured.flatMap(({ loaderUrls }) => loaderUrls), ...job.stages.map(({ module }) => module.url)],
   });
+  for (const { module } of job.stages) packages.addTaskModule(module.specifier);
   const code = captured.map(({ bytes, broadcasts }): StageCode => ({ closures: bytes, broadcasts, bundle }));
   const stages = job.stages.map((stage) => ({ ...stage, closures: [], inputs: stage.inputs.map(withInstances) }));
   return { graph: { ...job, stages }, code };

@@ -5,6 +5,7 @@ import type { TaskNote } from "../../core/task.ts";
 import type { PortableError } from "../../executor/thread-messages.ts";
 import type { MasterReport } from "./master-report.ts";
 import type { Announcement, NoteMessage, ToWorker, WarningMessage, WorkerAnswer } from "./messages.ts";
+import type { PackageVersion } from "./used-packages.ts";
 
 /** A job as a driver sends it. Its broadcasts and bundles were sent before, over the same link. */
 export interface SentJob {
@@ -46,6 +47,8 @@ export type FromDriver =
   /** Confirms that the driver has received the end of this job. */
   | { readonly kind: "received"; readonly request: string }
   | { readonly kind: "release"; readonly key: string }
+  /** The packages that the driver's functions use. Sent before the work that needs new ones. Releases up to 0.1.6 ignore it. */
+  | { readonly kind: "packages"; readonly packages: readonly PackageVersion[] }
   | { readonly kind: "stream"; readonly report: StreamReport }
   | { readonly kind: "bye" }
   /** A question of a tool. */

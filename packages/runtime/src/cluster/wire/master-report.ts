@@ -46,6 +46,8 @@ export interface JobStageReport {
   readonly spilledBytes: number;
   /** Durations of its tasks from start to end, as the master sees them. undefined: none has ended. */
   readonly took: TaskTimes | undefined;
+  /** The partition whose task ran longest on its thread. undefined: none has ended. */
+  readonly slowestPartition: number | undefined;
   /** How long its tasks ran on their threads, without the wait for a slot and for inputs. undefined: none has ended. */
   readonly ran: TaskTimes | undefined;
 }
@@ -66,6 +68,8 @@ export interface WorkerReport {
   readonly isUp: boolean;
   /** True if the worker takes no new tasks because it is short of memory. */
   readonly isPaused: boolean;
+  /** True if the worker takes no new tasks, and ends when its outputs are not needed. */
+  readonly isDraining: boolean;
   /** Stages from which the worker is excluded, with reasons. */
   readonly exclusions: readonly ExclusionReport[];
   /** Last reported memory of the worker's process. */

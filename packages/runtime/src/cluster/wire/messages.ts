@@ -13,6 +13,7 @@ import type { PortableError, SentAnswer, SentBatch } from "../../executor/thread
 import { RuntimeError } from "../../runtime-error.ts";
 import type { FromDriver, ToDriver } from "./driver-messages.ts";
 import type { DriverWarning } from "../../shipping/state/expected-state.ts";
+import type { PackageVersion } from "./used-packages.ts";
 
 /** A part of a block file of a worker. */
 export interface FileRange {
@@ -127,6 +128,8 @@ export interface Registration {
   readonly done: readonly TaskDone[];
   /** Keys, ids and hashes of parts that need not be sent again. */
   readonly has: readonly string[];
+  /** The packages that were installed when the worker started. Releases up to 0.1.6 do not send them. */
+  readonly packages?: readonly PackageVersion[];
   /** True if the worker takes no new tasks. */
   readonly isDraining: boolean;
 }

@@ -1,5 +1,5 @@
-import { existsSync, readFileSync } from "node:fs";
-import path from "node:path";
+import { installedFolderOf, manifestIn, packageFolderOf } from "../../shipping/project/project-paths.ts";
+import { PackageSet, type PackageVersion } from "./used-packages.ts";
 
 /** Field of a member's introduction with the versions of its packages, as JSON. Earlier releases do not send it. */
 export const packagesField = "packages";
@@ -12,33 +12,36 @@ const ownPackages: readonly string[] = ["@tutti/runtime", "@tutti/dataset"];
 /** The introduction has 16 KiB. */
 const packagesMax = 150;
 
-interface Manifest {
-  readonly version?: string;
-  readonly dependencies?: Versions;
-}
-
-/** Reads the nearest file of this name at or above the working directory. */
-function nearestManifest(name: string): Manifest | undefined {
-  for (let folder = process.cwd(); ; folder = path.dirname(folder)) {
-    const file = path.join(folder, name);
-    try {
-      if (existsSync(file)) return JSON.parse(readFileSync(file, "utf8")) as Manifest;
-    } catch {
-      return undefined;
-    }
-    if (path.dirname(folder) === folder) return undefined;
-  }
+/** Returns the names of Tutti's packages and of the dependencies of the working directory's project. */
+function directNames(): readonly string[] {
+  const { dependencies } = manifestIn(packageFolderOf(process.cwd()) ?? process.cwd());
+  return [...new Set([...ownPackages, ...Object.keys(dependencies ?? {})])];
 }
 
 /** Returns the installed versions of Tutti's packages and of the program's dependencies. */
 export function installedVersions(): Versions {
-  const names = new Set([...ownPackages, ...Object.keys(nearestManifest("package.json")?.dependencies ?? {})]);
   return Object.fromEntries(
-    [...names].slice(0, packagesMax).flatMap((name) => {
-      const version = nearestManifest(path.join("node_modules", name, "package.json"))?.version;
-      return version === undefined ? [] : [[name, version]];
-    }),
+    directNames()
+      .slice(0, packagesMax)
+      .flatMap((name) => {
+        const folder = installedFolderOf(name, process.cwd());
+        const version = folder && manifestIn(folder).version;
+        return version === undefined ? [] : [[name, version]];
+      }),
   );
+}
+
+/** Like {@link installedVersions}, with indirect dependencies and without a limit. */
+export function installedPackages(): readonly PackageVersion[] {
+  const packages = new PackageSet();
+  for (const name of directNames()) packages.add(process.cwd(), name);
+  return packages.versions;
+}
+
+/** Returns the packages in the introduction of a member. */
+export function introducedPackages(about: Readonly<Record<string, string>> = {}): readonly PackageVersion[] {
+  const versions = JSON.parse(about[packagesField] ?? "{}") as Versions;
+  return Object.entries(versions).map(([name, version]) => ({ name, version }));
 }
 
 /** Before 1.0, a minor release may be incompatible. */
@@ -55,9 +58,9 @@ export interface VersionDifferences {
 
 /** Compares the packages that both the master and a member have. */
 export function compareVersions(own: Versions, about: Readonly<Record<string, string>> = {}): VersionDifferences {
-  const differing = Object.entries(JSON.parse(about[packagesField] ?? "{}") as Versions)
-    .filter(([name, version]) => Object.hasOwn(own, name) && own[name] !== version)
-    .map(([name, version]) => ({
+  const differing = introducedPackages(about)
+    .filter(({ name, version }) => Object.hasOwn(own, name) && own[name] !== version)
+    .map(({ name, version }) => ({
       text: `${name} ${version} instead of the master's ${own[name]}`,
       isIncompatible: ownPackages.includes(name) && seriesOf(version) !== seriesOf(own[name] ?? ""),
     }));

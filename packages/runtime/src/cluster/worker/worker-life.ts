@@ -3,6 +3,7 @@ import { openChannel, type Channel } from "../wire/channel.ts";
 import type { BlockSource } from "./fetch-inputs.ts";
 import type { ToWorker } from "../wire/messages.ts";
 import { adaptToMaster } from "../wire/sent-slices.ts";
+import type { PackageVersion } from "../wire/used-packages.ts";
 import type { createPeers } from "./worker-peers.ts";
 import { WorkerTasks, type WorkerTasksParts } from "./worker-tasks.ts";
 
@@ -13,6 +14,7 @@ export interface WorkerLifeParts extends Omit<WorkerTasksParts, "source" | "send
   readonly peers: ReturnType<typeof createPeers>;
   /** Aborts when the worker must not take new tasks. */
   readonly draining: AbortSignal;
+  readonly packages: readonly PackageVersion[];
   readonly onEvent: (line: string) => void;
 }
 
@@ -32,7 +34,7 @@ export interface WorkerLife {
 
 /** `given`: the name that the worker has already. undefined: its first master assigns one. */
 export function createWorkerLife(parts: WorkerLifeParts, given: string | undefined): WorkerLife {
-  const { directory, peers, onEvent, draining } = parts;
+  const { directory, peers, onEvent, draining, packages } = parts;
   const over = new AbortController();
   let channel: Channel | undefined;
   let master: Identity | undefined;
@@ -87,7 +89,8 @@ export function createWorkerLife(parts: WorkerLifeParts, given: string | undefin
       const done = report.done.map((one) => adaptToMaster(one, master));
       linkCount += 1;
       const linkNumber = linkCount;
-      own.send({ kind: "register", worker: named?.name, linkNumber, isDraining: draining.aborted, ...report, done });
+      const isDraining = draining.aborted;
+      own.send({ kind: "register", worker: named?.name, linkNumber, isDraining, packages, ...report, done });
       const residentBytes = process.memoryUsage.rss();
       if (named?.tasks.isPaused === true) own.send({ kind: "pause", isPaused: true, residentBytes });
       const onEnd = (): void => {

@@ -3,12 +3,12 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { LinkOptions } from "@tutti/link";
 import { checkOptions, withLogger } from "@tutti/stdx";
 import { checkLogger, eventListenerOf } from "../../logger.ts";
-import { type CoordOptions, endOf, openCoord, workerNameOf } from "../coordination/coord-place.ts";
+import { type CoordOptions, endOf, loadCoord, openCoord, workerNameOf } from "../coordination/coord-place.ts";
 import { followMaster } from "../coordination/follow-master.ts";
 import { fixedLeader, watchElection, type LeaderWatch } from "../coordination/leader-watch.ts";
 import { workerMetricsOf } from "../web/metrics.ts";
 import { type ClusterAddress, linkOptions } from "../wire/cluster-link.ts";
-import { installedVersions, packagesField } from "../wire/package-versions.ts";
+import { installedPackages, installedVersions, packagesField } from "../wire/package-versions.ts";
 import { createWorkerLife, type WorkerLife, type WorkerLifeParts } from "./worker-life.ts";
 import { checkWorkerOptions, codecOf, limitsOf, type WorkerOptions } from "./worker-options.ts";
 import { openResources } from "./worker-resources.ts";
@@ -53,6 +53,7 @@ export async function startWorker(options: WorkerOptions): Promise<ClusterWorker
 
 async function openWorker(options: WorkerOptions): Promise<ClusterWorker> {
   options = checkWorkerOptions(options);
+  if ("coord" in options) await loadCoord();
   const onEvent = eventListenerOf(options);
   const { masterWaitMs, allowClosures = true } = options;
   const limits = limitsOf(options);
@@ -89,6 +90,7 @@ async function openWorker(options: WorkerOptions): Promise<ClusterWorker> {
     directory,
     peers,
     draining: draining.signal,
+    packages: installedPackages(),
     onEvent,
   };
   const live = async (leaders: LeaderWatch, name: string | undefined, signal: AbortSignal): Promise<void> => {

@@ -1,8 +1,7 @@
-import { existsSync } from "node:fs";
 import path from "node:path";
 import { loadedFiles } from "./loaded-files.ts";
 import { ownModuleFlags } from "./module-flags.ts";
-import { foldersUpFrom, isInstalled, isWithin, manifestIn, pathBelow, realPathOf } from "./project-paths.ts";
+import { findInstalled, isInstalled, isWithin, manifestIn, pathBelow, realPathOf } from "./project-paths.ts";
 import type { Selection } from "./select-files.ts";
 
 /** Installed packages, arranged so that Node.js resolves them in the archive as it does here. */
@@ -44,9 +43,7 @@ export function createPackageLayout(
     return places.get(real)!;
   };
   const add: GrowingLayout["add"] = (from, name, searched = from) => {
-    const found = foldersUpFrom(searched)
-      .map((one) => path.join(one, "node_modules", name))
-      .find((one) => existsSync(path.join(one, "package.json")));
+    const found = findInstalled(name, searched);
     const real = found && realPathOf(found);
     if (found === undefined || real === undefined) return false;
     const holder = places.get(from) ?? (isWithin(base, from) ? pathBelow(base, from) : "");

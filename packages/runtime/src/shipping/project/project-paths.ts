@@ -7,6 +7,7 @@ import { fileURLToPath } from "node:url";
 /** The fields of a `package.json` that are read here. */
 export interface Manifest {
   readonly name?: string;
+  readonly version?: string;
   readonly type?: string;
   readonly workspaces?: unknown;
   readonly dependencies?: object;
@@ -102,6 +103,19 @@ export function mainFile(): string | undefined {
 /** undefined: nothing is there. */
 export function realPathOf(file: string): string | undefined {
   return unlessFailing(() => realpathSync(file));
+}
+
+/** Returns the real folder of the package that a name means in a folder. undefined: it is not installed. */
+export function installedFolderOf(name: string, from: string): string | undefined {
+  const found = findInstalled(name, from);
+  return found && realPathOf(found);
+}
+
+/** Like {@link installedFolderOf}, without following links. */
+export function findInstalled(name: string, from: string): string | undefined {
+  return foldersUpFrom(from)
+    .map((one) => path.join(one, "node_modules", name))
+    .find((one) => existsSync(path.join(one, "package.json")));
 }
 
 /** Returns the manifest of a folder. It is empty if there is no valid one. */

@@ -158,7 +158,9 @@ function countTask(job, event, atMs) {
   // A new master reports the finished tasks of the earlier one again.
   if (started?.outcome === "done" && view.done.has(partition)) return;
   view.done.add(partition);
-  view.tookMs.push(event.ranMs ?? atMs - (started?.startMs ?? atMs));
+  const ms = event.ranMs ?? atMs - (started?.startMs ?? atMs);
+  view.tookMs.push(ms);
+  if (ms > (view.slowest?.ms ?? -1)) view.slowest = { partition, ms };
   const names = /** @type {(keyof StageView["totals"])[]} */ (Object.keys(view.totals));
   for (const name of names) view.totals[name] += event[name] ?? 0;
 }

@@ -66,6 +66,8 @@ interface StageView {
   readonly totals: StageBytes & { rowCount: number };
   /** Durations of its tasks. */
   readonly tookMs: number[];
+  /** The task that ran longest. */
+  slowest?: { readonly partition: number; readonly ms: number };
   taskCount: number;
   /** Partitions whose task has succeeded. */
   done: Set<number>;

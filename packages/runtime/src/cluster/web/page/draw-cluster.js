@@ -2,7 +2,7 @@ import { applyEvent, bytesText, emptyState } from "./cluster-state.js";
 import { drawGraph } from "./draw-graph.js";
 import { byId, drawTimeline, fill, seconds, taskCountOf } from "./draw-job.js";
 
-/** Data that only a running master has: the memory of its workers. @typedef {{ readonly workers?: readonly { readonly worker: string, readonly residentBytes?: number }[] }} Report */
+/** Data that only a running master has: the memory of its workers, and if they drain. @typedef {{ readonly workers?: readonly { readonly worker: string, readonly residentBytes?: number, readonly isDraining?: boolean }[] }} Report */
 
 const noticesMax = 200;
 const jobsMax = 100;
@@ -55,6 +55,7 @@ function draw() {
   byId("slots").textContent = `${up.length} workers, ${slotCount} slots`;
   byId("link").textContent = isLive ? "live" : state.lastMs === 0 ? "no events" : new Date(state.lastMs).toISOString();
   rowsOf("workers").replaceChildren(...workers.map(drawWorker));
+  byId("no-workers").toggleAttribute("hidden", report?.workers?.length !== 0);
   byId("streaming").toggleAttribute("hidden", state.streams.size === 0);
   rowsOf("streams").replaceChildren(...[...state.streams.values()].map(drawStream));
   drawJobs();
@@ -73,12 +74,13 @@ function draw() {
 
 /** @type {(worker: WorkerView) => HTMLElement} */
 function drawWorker(worker) {
-  const residentBytes = report?.workers?.find((one) => one.worker === worker.worker)?.residentBytes;
+  const { residentBytes, isDraining } = report?.workers?.find((one) => one.worker === worker.worker) ?? {};
+  const shownState = isDraining === true ? "draining" : worker.state;
   return html(
     "tr",
     { "data-worker": worker.worker },
     html("td", {}, worker.worker),
-    html("td", { class: tones[worker.state] ?? "soft" }, worker.state),
+    html("td", { class: tones[shownState] ?? "soft" }, shownState),
     numberCell(worker.slotCount),
     numberCell(worker.running.size),
     numberCell(worker.doneCount),
@@ -141,7 +143,7 @@ const durationText = (ms) => (ms === undefined ? "" : ms < 1000 ? `${Math.round(
 
 /** @type {(job: JobView, outline: StageOutline) => HTMLElement} */
 function drawStageRow(job, { stage, name }) {
-  const { totals, tookMs = [] } = job.stages.get(stage) ?? {};
+  const { totals, slowest, tookMs = [] } = job.stages.get(stage) ?? {};
   const sorted = tookMs.toSorted((left, right) => left - right);
   const bytes = [totals?.inputBytes, totals?.shuffleReadBytes, totals?.outputBytes, totals?.spilledBytes];
   return html(
@@ -151,6 +153,7 @@ function drawStageRow(job, { stage, name }) {
     numberCell(totals?.rowCount.toLocaleString("en") ?? ""),
     ...bytes.map((count) => numberCell(bytesText(count))),
     ...quantiles.map((share) => numberCell(durationText(sorted[Math.max(0, Math.ceil(share * sorted.length) - 1)]))),
+    numberCell(slowest?.partition ?? ""),
   );
 }
 

@@ -1,0 +1,76 @@
+import { findDirectFiles } from "../files/find-files.ts";
+import { nodesOf, type Lineage } from "./lineage.ts";
+
+type Persisted = Extract<Lineage, { kind: "persist" }>;
+
+/** The paths, sizes and times of the files of each source, as a string. */
+export type Listings = ReadonlyMap<Lineage, string>;
+
+/**
+ * Steps after which old partitions must not be mixed with new ones. A second run may move a row to another partition, or give it another
+ * index, so rows could be lost or repeated.
+ */
+const mixingKinds: ReadonlySet<Lineage["kind"]> = new Set([
+  "combineByKey",
+  "exchange",
+  "cogroup",
+  "sortBy",
+  "frame",
+  "zipWithIndex",
+]);
+
+/** Decides if a persisted RDD that has lost a worker may keep its other partitions. See `Stage.keepVersion`. */
+export class CacheVersions {
+  readonly #byKey: Map<string, { readonly input: string; readonly version: string }> = new Map();
+  #count: number = 0;
+
+  /** Lists the files from which a job computes persisted RDDs. Splits do not show that a local file was written again. */
+  async list(lineage: Lineage, isKept: (key: string) => boolean, signal: AbortSignal): Promise<Listings> {
+    const listings = new Map<Lineage, string>();
+    for (const cache of nodesOf(lineage, isKept)) {
+      if (cache.kind !== "persist" || isKept(cache.key)) continue;
+      for (const node of narrowStepsOf(cache) ?? []) {
+        if (!("path" in node) || listings.has(node)) continue;
+        const keepsCoding = node.kind === "files" && node.as === "bytes";
+        listings.set(node, JSON.stringify(await findDirectFiles(node.path, signal, { keepsCoding })));
+      }
+    }
+    return listings;
+  }
+
+  /**
+   * Returns the version under which a job computes a persisted RDD: the previous one if its input is unchanged. Call it first for the
+   * persisted RDDs that it reads. undefined: its partitions are only valid together.
+   */
+  assign(cache: Persisted, listings: Listings): string | undefined {
+    const parts = narrowStepsOf(cache)?.flatMap((node) => {
+      if (node.kind === "persist") return [this.#byKey.get(node.key)?.version];
+      return "path" in node ? [listings.get(node)] : [];
+    });
+    if (parts === undefined || parts.includes(undefined)) {
+      this.forget(cache.key);
+      return undefined;
+    }
+    const input = JSON.stringify(parts);
+    const previous = this.#byKey.get(cache.key);
+    if (previous?.input === input) return previous.version;
+    const version = String((this.#count += 1));
+    this.#byKey.set(cache.key, { input, version });
+    return version;
+  }
+
+  /** The keys of which the executor may hold some partitions. */
+  keys(): Iterable<string> {
+    return this.#byKey.keys();
+  }
+
+  forget(key: string): void {
+    this.#byKey.delete(key);
+  }
+}
+
+/** Returns the steps of a persisted RDD, down to its sources and to other persisted RDDs. undefined: one of them mixes partitions. */
+function narrowStepsOf({ input }: Persisted): readonly Lineage[] | undefined {
+  const nodes = nodesOf(input, () => true);
+  return nodes.some(({ kind }) => mixingKinds.has(kind)) ? undefined : nodes;
+}

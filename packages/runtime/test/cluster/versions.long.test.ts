@@ -1,0 +1,60 @@
+import { mkdirSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import { pathToFileURL } from "node:url";
+import { collectWarnings, scratchFolder } from "@tutti/testkit";
+import { expect, onTestFinished, test } from "vitest";
+import { startMembers } from "./member-processes.ts";
+import { startTestCluster } from "./worker-processes.ts";
+
+/** Writes a project whose function `price` uses `tax` through a module, and so `rates`. Only `draw` uses `chart`. */
+function writeProject(version: string): string {
+  const folder = scratchFolder();
+  const manifest = (name: string, own: string, dependencies = {}) =>
+    JSON.stringify({ name, version: own, type: "module", main: "index.js", dependencies });
+  const files = {
+    "package.json": manifest("shop", "1.0.0", { tax: "*", chart: "*" }),
+    "node_modules/tax/package.json": manifest("tax", "1.0.0", { rates: "*" }),
+    "node_modules/tax/index.js": 'export { rate } from "rates";',
+    "node_modules/rates/package.json": manifest("rates", version),
+    "node_modules/rates/index.js": `export const rate = () => "${version}";`,
+    "node_modules/chart/package.json": manifest("chart", version),
+    "node_modules/chart/index.js": "export const bar = () => 1;",
+    "lib.js": 'import { rate } from "tax"; export const gross = () => rate();',
+    "price.js": 'import { gross } from "./lib.js"; export const price = () => gross();',
+    "draw.js": 'import { bar } from "chart"; export const draw = () => bar();',
+  };
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(path.dirname(path.join(folder, name)), { recursive: true });
+    writeFileSync(path.join(folder, name), text);
+  }
+  return folder;
+}
+
+const clusters = {
+  "its own master": (cwd: string) => startTestCluster({ workerCount: 1, cwd }),
+  "an elected master": (cwd: string) => startMembers({ masterCount: 1, workerCount: 1, sessionTimeoutMs: 30_000, cwd }),
+};
+
+test.for(Object.entries(clusters))(
+  "a driver with %s hears of other versions of the packages it uses",
+  async ([, start]) => {
+    const cluster = await start(writeProject("1.0.0"));
+    onTestFinished(() => cluster.close());
+    const { executor } = cluster;
+    const project = writeProject("2.0.0");
+    const { price } = await import(pathToFileURL(path.join(project, "price.js")).href);
+    const { draw } = await import(pathToFileURL(path.join(project, "draw.js")).href);
+    const differences = async (work: () => Promise<unknown>) =>
+      (await collectWarnings(work)).flatMap(
+        (text) => /the worker w\d+ on .* program: (.*)\. A job/.exec(text)?.[1] ?? [],
+      );
+
+    expect(await differences(() => executor.submit(() => 1))).toEqual([]);
+    expect(await differences(() => executor.submit(price))).toEqual(["rates 1.0.0 instead of 2.0.0"]);
+
+    const module = { specifier: "tasks", url: new URL("../executor/tasks.ts", import.meta.url).href };
+    const stage = { id: 0, name: "draw", partitionCount: 2, inputs: [], args: 0, module, exportName: "echo" };
+    const job = { name: "draw", stages: [{ ...stage, closures: [draw] }] };
+    expect(await differences(() => executor.run(job))).toEqual(["chart 1.0.0 instead of 2.0.0"]);
+  },
+);
