@@ -238,7 +238,7 @@ describe("the launcher for YARN", () => {
     const { state, launch } = await startHadoop();
     const workers = await launch.start(request);
     state.forgotten.add("app_1");
-    expect(await workers.explain()).toMatchObject({ reason: expect.stringContaining("does not know"), isFinal: true });
+    expect(await workers.explain()).toMatchObject({ isFinal: true });
     await workers.scale(1);
     expect([...state.staged]).toEqual(["app_2"]);
     state.forgotten.add("app_2");

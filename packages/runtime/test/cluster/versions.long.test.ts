@@ -42,8 +42,9 @@ test.for(Object.entries(clusters))(
     onTestFinished(() => cluster.close());
     const { executor } = cluster;
     const project = writeProject("2.0.0");
-    const { price } = await import(pathToFileURL(path.join(project, "price.js")).href);
-    const { draw } = await import(pathToFileURL(path.join(project, "draw.js")).href);
+    const load = (file: string) => import(pathToFileURL(path.join(project, file)).href);
+    const { price } = (await load("price.js")) as { price: () => string };
+    const { draw } = (await load("draw.js")) as { draw: () => number };
     const differences = async (work: () => Promise<unknown>) =>
       (await collectWarnings(work)).flatMap(
         (text) => /the worker w\d+ on .* program: (.*)\. A job/.exec(text)?.[1] ?? [],
