@@ -1,3 +1,4 @@
+import { fsync, fstatSync, statSync } from "node:fs";
 import * as fs from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
@@ -5,6 +6,7 @@ import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { makeDirectoryDurably, removeWithRetry, renameWithRetry, syncDirectory } from "../src/files/index.ts";
 
 vi.mock("node:fs/promises", { spy: true });
+vi.mock("node:fs", { spy: true });
 
 const failure = (code: string) => Object.assign(new Error(code), { code });
 let root = "";
@@ -34,18 +36,26 @@ test("a rename fails at once for a missing file, and in the end for a file that 
 });
 
 test("each new directory is synced into its parent, and an existing one costs no sync", async () => {
-  const { open } = await vi.importActual<typeof fs>("node:fs/promises");
-  const synced: unknown[] = [];
-  vi.mocked(fs.open).mockImplementation(async (name) =>
-    Object.assign(await open(name), { sync: async () => void synced.push(name) }),
-  );
+  const synced: number[] = [];
+  vi.mocked(fsync).mockImplementation((fd, done) => {
+    synced.push(fstatSync(fd).ino);
+    done(null);
+  });
   await makeDirectoryDurably(`${relative(".", root)}/a/b/c/`);
   await makeDirectoryDurably(join(root, "a", "b"));
-  expect(synced).toEqual([join(root, "a", "b"), join(root, "a"), root]);
+  expect(synced).toEqual([join(root, "a", "b"), join(root, "a"), root].map((name) => statSync(name).ino));
 });
 
 test("a system that cannot sync directories is accepted, and a failing disk is not", async () => {
   vi.mocked(fs.open).mockRejectedValueOnce(failure("EPERM")).mockRejectedValueOnce(failure("EIO"));
   await syncDirectory(root);
   await expect(syncDirectory(root)).rejects.toMatchObject({ code: "EIO" });
+});
+
+test("a directory is synced although its handle cannot sync, as under Yarn's Plug'n'Play", async () => {
+  const sync = (): Promise<never> => Promise.reject(new Error("Method not implemented."));
+  const handle = Object.assign(await fs.open(root), { sync });
+  vi.mocked(fs.open).mockResolvedValueOnce(handle);
+  await syncDirectory(root);
+  expect(fsync).toHaveBeenCalledTimes(1);
 });

@@ -15,7 +15,7 @@ import {
 import type { Dirent, Stats } from "node:fs";
 import { dirname, join } from "node:path";
 import { inParallel, warnOnce } from "@tutti/stdx";
-import { makeDirectoryDurably, removeWithRetry, renameWithRetry, syncDirectory } from "@tutti/stdx/files";
+import { makeDirectoryDurably, removeWithRetry, renameWithRetry, syncDirectory, syncFile } from "@tutti/stdx/files";
 import { DatasetError } from "../base/dataset-error.ts";
 import { cleanUp } from "./publish/clean-up.ts";
 import { creationFailure } from "./creation-errors.ts";
@@ -62,7 +62,7 @@ export const localFiles: FileAccess = {
       const file = await open(pending, "wx");
       try {
         await file.writeFile(content);
-        await file.sync();
+        await syncFile(file);
       } finally {
         await file.close();
       }
@@ -101,7 +101,7 @@ async function syncEntry(name: string): Promise<void> {
     if (process.platform !== "win32" || (await stat(name)).isDirectory()) return await syncDirectory(name);
     const file = await open(name, "r+");
     try {
-      await file.sync();
+      await syncFile(file);
     } finally {
       await file.close();
     }

@@ -1,8 +1,8 @@
 import { randomUUID } from "node:crypto";
-import { closeSync, existsSync, fsync, linkSync, openSync, unlinkSync, writeFileSync } from "node:fs";
+import { closeSync, existsSync, linkSync, openSync, unlinkSync, writeFileSync } from "node:fs";
 import { statfs, unlink } from "node:fs/promises";
 import path from "node:path";
-import { promisify } from "node:util";
+import { syncFile } from "@tutti/stdx/files";
 import { creationFailure } from "./creation-errors.ts";
 import { entryName, isRemote, locate } from "./location.ts";
 import { syncDirectory } from "./sync-files.ts";
@@ -41,8 +41,6 @@ export async function openNumberedFiles(directory: string): Promise<NumberedFile
   };
 }
 
-const sync: (file: number) => Promise<void> = promisify(fsync);
-
 /** Only syncs and removals go to the thread pool. The other calls end in the kernel's cache, and take less than a trip to the pool. */
 function filesOnDisk(root: string): NumberedFiles {
   const pathOf = (name: number | string): string => path.join(root, String(name));
@@ -50,7 +48,7 @@ function filesOnDisk(root: string): NumberedFiles {
     const file = openSync(name, content === undefined ? "r" : "wx");
     try {
       if (content !== undefined) writeFileSync(file, content);
-      await sync(file);
+      await syncFile({ fd: file });
     } finally {
       closeSync(file);
     }

@@ -2,4 +2,5 @@
 export { BlockingBudget } from "./blocking-budget.ts";
 export { randomHex, randomUuid } from "./random-hex.ts";
 export { makeDirectoryDurably, syncDirectory, syncDirectorySync } from "./sync-directory.ts";
+export { syncFile } from "./sync-file.ts";
 export { removeWithRetry, renameWithRetry } from "./retry-while-busy.ts";

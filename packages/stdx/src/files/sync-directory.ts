@@ -1,6 +1,7 @@
 import { closeSync, fsyncSync, openSync } from "node:fs";
 import { mkdir, open } from "node:fs/promises";
 import { dirname, resolve, toNamespacedPath } from "node:path";
+import { syncFile } from "./sync-file.ts";
 
 /** Windows and some network file systems cannot sync a directory. Neither can a user who may not list it. */
 const unsupported: readonly unknown[] = ["EISDIR", "EPERM", "EINVAL", "ENOTSUP", "EACCES"];
@@ -10,7 +11,7 @@ export async function syncDirectory(directory: string): Promise<void> {
   try {
     const handle = await open(directory, "r");
     try {
-      await handle.sync();
+      await syncFile(handle);
     } finally {
       await handle.close();
     }

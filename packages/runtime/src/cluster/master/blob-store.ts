@@ -3,7 +3,7 @@ import { open as openFile, readdir, readFile } from "node:fs/promises";
 import path from "node:path";
 import type { Session, Transaction } from "@tutti/coord";
 import type { Lease } from "@tutti/coord/recipes";
-import { makeDirectoryDurably, removeWithRetry, renameWithRetry, syncDirectory } from "@tutti/stdx/files";
+import { makeDirectoryDurably, removeWithRetry, renameWithRetry, syncDirectory, syncFile } from "@tutti/stdx/files";
 import { jobOf, type BlobName } from "../../core/master-state.ts";
 import { RuntimeError } from "../../runtime-error.ts";
 
@@ -119,7 +119,7 @@ function openBlobDirectory(directory: string): BlobStore {
         const file = await openFile(aside, "w", 0o600);
         try {
           await file.writeFile(bytes);
-          await file.sync();
+          await syncFile(file);
         } finally {
           await file.close();
         }
