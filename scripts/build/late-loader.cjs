@@ -51,6 +51,26 @@ class Late extends Outer {
 // The analysis of a function's effects runs only the getters of modules.
 for (const { prototype } of [Outer, Late]) Object.defineProperty(prototype, "__esModule", { value: true });
 
+/** @param {string} specifier A module of Node.js. */
+function isLoaded(specifier) {
+  const { moduleLoadList: loaded = [] } = /** @type {{ readonly moduleLoadList?: readonly string[] }} */ (process);
+  return loaded.includes(specifier.replace("node:", "NativeModule "));
+}
+
+/** True if Node.js or a debugger uses source maps. Both know only those of whole modules. */
+function needsSourceMaps() {
+  if (process.sourceMapsEnabled) return true;
+  // Loading `node:inspector` takes milliseconds, and only a flag or that module opens the inspector at the start.
+  const flags = `${process.execArgv.join(" ")} ${process.env["NODE_OPTIONS"]}`;
+  if (!flags.includes("--inspect") && !isLoaded("node:inspector")) return false;
+  try {
+    return process.getBuiltinModule("node:inspector").url() !== undefined;
+  } catch {
+    // This build of Node.js has no inspector, or `--permission` forbids it.
+    return false;
+  }
+}
+
 /**
  * Reads the module with the factories, and returns a function that compiles one of them. Nothing is read later, so a program does not notice
  * if its packages are replaced, or if it loses the right to read them. undefined: the module must be required as a whole.
@@ -61,8 +81,8 @@ for (const { prototype } of [Outer, Late]) Object.defineProperty(prototype, "__e
 function readFactories({ name, nameStart }) {
   try {
     const { runInThisContext } = process.getBuiltinModule("node:vm");
-    // jest and the vm pools of vitest run us in a context of their own. Node.js knows only the source maps of modules.
-    if (runInThisContext("Object") !== Object || process.sourceMapsEnabled) return undefined;
+    // jest and the vm pools of vitest run us in a context of their own.
+    if (runInThisContext("Object") !== Object || needsSourceMaps()) return undefined;
     const filename = process.getBuiltinModule("node:path").join(__dirname, name);
     const bytes = process.getBuiltinModule("node:fs").readFileSync(filename);
     // A patch or other line ends have moved the factories.
@@ -95,9 +115,7 @@ function openBuiltins(names, isLate) {
     const builtin = /** @type {Exports} */ (process.getBuiltinModule(specifier));
     return Object.fromEntries((names[specifier] ?? []).map((name) => [name, builtin[name]]));
   };
-  const { moduleLoadList: loaded = [] } = /** @type {{ readonly moduleLoadList?: readonly string[] }} */ (process);
-  for (const specifier of Object.keys(names))
-    if (!isLate || loaded.includes(specifier.replace("node:", "NativeModule "))) copies[specifier] = copy(specifier);
+  for (const specifier of Object.keys(names)) if (!isLate || isLoaded(specifier)) copies[specifier] = copy(specifier);
   return (specifier) => (copies[specifier] ??= copy(specifier));
 }
 

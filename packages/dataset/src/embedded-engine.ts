@@ -5,6 +5,7 @@
  * @module
  */
 import { runNative, type TaskContext } from "@tutti/runtime";
+import { explainAddon } from "./base/explain-addon.ts";
 import type { FrameEngineOptions } from "./duckdb/stages/engine-options.ts";
 import type { ParquetRange } from "./duckdb/scan/parquet/parquet-rows.ts";
 import type { SplitTask, SplitWork } from "./duckdb/stages/split-work.ts";
@@ -19,7 +20,7 @@ export type { PartitionedOptions } from "./duckdb/stages/engine-options.ts";
 export type { FrameEngineOptions, ParquetRange, SplitTask };
 
 export async function openEmbeddedEngine(options: FrameEngineOptions): Promise<FrameEngine> {
-  const { DuckDbEngine } = await import("./duckdb/duckdb-engine.ts");
+  const { DuckDbEngine } = await import("./duckdb/duckdb-engine.ts").catch(explainAddon);
   return new DuckDbEngine(options);
 }
 
@@ -32,7 +33,7 @@ export async function planParquetRanges(
     readonly signal: AbortSignal | undefined;
   },
 ): Promise<readonly ParquetRange[]> {
-  const rows = await runNative(() => import("./duckdb/scan/parquet/parquet-rows.ts"));
+  const rows = await runNative(() => import("./duckdb/scan/parquet/parquet-rows.ts")).catch(explainAddon);
   return await rows.planParquetRanges(pattern, options);
 }
 
@@ -41,13 +42,13 @@ export async function* readParquetRows(
   range: ParquetRange,
   task: Omit<SplitTask, "blocks">,
 ): AsyncGenerator<readonly unknown[]> {
-  const rows = await runNative(() => import("./duckdb/scan/parquet/parquet-rows.ts"));
+  const rows = await runNative(() => import("./duckdb/scan/parquet/parquet-rows.ts")).catch(explainAddon);
   yield* rows.readParquetRows(range, task);
 }
 
 /** Reads a part of a frame with the columns of `schema`. `work` comes from the engine's own `split`. */
 export async function* readSplitWork(work: unknown, schema: Schema, task: SplitTask): AsyncGenerator<ColumnBatch> {
-  const { readFrameSplit } = await runNative(() => import("./duckdb/stages/read-frame-split.ts"));
+  const { readFrameSplit } = await runNative(() => import("./duckdb/stages/read-frame-split.ts")).catch(explainAddon);
   yield* readFrameSplit(work as SplitWork, schema, task);
 }
 
@@ -57,6 +58,6 @@ export async function openFrameOutput(
   context: TaskContext,
   signal: AbortSignal,
 ): Promise<FrameOutput> {
-  const output = await import("./duckdb/stored/frame-output.ts");
+  const output = await import("./duckdb/stored/frame-output.ts").catch(explainAddon);
   return output.openFrameOutput(sink, context, signal);
 }

@@ -3,6 +3,9 @@ import { fileURLToPath } from "node:url";
 import { messageOf } from "@tutti/stdx";
 import { RuntimeError } from "../runtime-error.ts";
 
+const keepExternal =
+  "keep @tutti/* out of the bundle: --packages=external for esbuild, externals for webpack, serverExternalPackages for Next.js";
+
 /**
  * Returns the URL of the file `name` beside a module, in the sources and in the build. `moduleUrl` is undefined in a bundle
  * in CommonJS, which does not know its place.
@@ -23,7 +26,9 @@ export function explainReplaced(thrown: unknown, url: string, specifier: string)
   const message = messageOf(thrown);
   const isMissing = /not found|cannot find/i.test(message) && message.includes(url.slice(url.lastIndexOf("/") + 1));
   if (!isMissing || plainUrl(url) === url) return undefined;
-  return `${specifier} was replaced or removed while this program was running; restart the program`;
+  // A bundle may lie beside a file of the user that has the plain name.
+  const replaced = `${specifier} was replaced or removed while this program was running; restart the program`;
+  return `${replaced}. If that does not help, a bundler has probably moved its code; ${keepExternal}`;
 }
 
 /**
@@ -36,8 +41,6 @@ export function checkModuleFile(moduleUrl: string, specifier: string): void {
   if (isFile ? existsSync(fileURLToPath(url)) : !url.startsWith("bundled:")) return;
   throw new RuntimeError(
     "invalid-argument",
-    `${specifier} has no file ${isFile ? fileURLToPath(url) : url.slice("bundled:".length)}, so a bundler has probably moved its ` +
-      "code; keep @tutti/* out of the bundle: --packages=external for esbuild, externals for webpack, serverExternalPackages " +
-      "for Next.js",
+    `${specifier} has no file ${isFile ? fileURLToPath(url) : url.slice("bundled:".length)}, so a bundler has probably moved its code; ${keepExternal}`,
   );
 }

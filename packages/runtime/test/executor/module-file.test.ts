@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { checkModuleFile, urlBeside } from "../../src/executor/module-file.ts";
+import { checkModuleFile, explainReplaced, urlBeside } from "../../src/executor/module-file.ts";
 
 test("the file beside a module has the extension of the module", () => {
   expect(urlBeside("file:///a/src/thread.ts", "worker")).toBe("file:///a/src/worker.ts");
@@ -13,4 +13,11 @@ test("a file that a bundler has left behind is an error that names the settings 
     const check = (): void => checkModuleFile(urlBeside(bundle, "worker"), "@tutti/runtime");
     expect(check).toThrow(/worker\.js, so a bundler.*--packages=external.*externals.*serverExternalPackages/);
   }
+});
+
+test("a missing file of this build has two causes, an upgrade and a bundler", () => {
+  const url = "file:///app/dist/worker.build-0123456789ab.js";
+  expect(explainReplaced(new Error(`Cannot find module ${url}`), url, "@tutti/dataset")).toMatch(
+    /restart the program.*bundler.*--packages=external/,
+  );
 });

@@ -1,6 +1,6 @@
 import { RuntimeError, type RefusalReason } from "../../runtime-error.ts";
 
-/** Advice for each reason. All messages end with it. */
+/** Advice for each reason. */
 const advice: { readonly [R in RefusalReason]: string } = {
   E_THIS: "Copy what you need from `this` into a `const` outside the function.",
   E_WRITE: "Each worker would modify its own copy; return the value, or use an accumulator.",
@@ -38,6 +38,11 @@ const ofValues: ReadonlySet<RefusalReason> = new Set([
 ]);
 const forValues = " Or import the value from a module other than the main one, or create it with perThread().";
 
+/** A bundled package is no import, so it is copied like the user's own code. Its refusals lie below the function that was passed. */
+const forBundles =
+  " If this is the code of a package in a bundle, keep the package external (--packages=external for esbuild, externals for webpack). " +
+  "In Next.js, pass the function with exportOf.";
+
 /** Vitest gives such names to the imports of a file with `vi.mock`. */
 const mockedImport = /\b__vi_import_\d+__/;
 const forMocks =
@@ -46,7 +51,8 @@ const forMocks =
 
 /** Returns the error for something that cannot be serialized. `finding` is a sentence without its full stop. */
 export function refuse(reason: RefusalReason, path: string, finding: string): RuntimeError {
-  const remedy = mockedImport.test(path) ? forMocks : `${advice[reason]}${ofValues.has(reason) ? forValues : ""}`;
+  const more = `${ofValues.has(reason) ? forValues : ""}${path.includes(" -> ") ? forBundles : ""}`;
+  const remedy = mockedImport.test(path) ? forMocks : `${advice[reason]}${more}`;
   const message = `${finding} (${reason}, at ${path}). ${remedy}`;
   return new RuntimeError("cannot-travel", message, { refusal: { reason, path } });
 }

@@ -220,3 +220,10 @@ describe("a large typed array", () => {
     expect(refused.message).toContain("Use a broadcast variable");
   });
 });
+
+test("a refusal below the passed function names the settings of bundlers, and one in that function does not", () => {
+  let cached: number | undefined;
+  const bundled = (): number => (cached ??= 1);
+  expect(() => captureClosures([() => bundled()])).toThrow(/E_WRITE.*in a bundle.*--packages=external.*exportOf/);
+  expect(() => captureClosures([bundled])).toThrow(/use an accumulator\.$/);
+});
