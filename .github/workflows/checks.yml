@@ -45,7 +45,8 @@ jobs:
             ~/.m2/repository
             ~/.npm
             ~/.local/share/pnpm/store
-          key: ${{ matrix.group }}-${{ hashFiles('pnpm-lock.yaml') }}
+          # One key for all jobs, because a repository gets 10 GB of caches.
+          key: packages-${{ hashFiles('pnpm-lock.yaml') }}
       - name: Allow user namespaces, in which tests play containers
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - run: .ci/run "$GROUP"

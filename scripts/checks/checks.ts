@@ -28,6 +28,12 @@ function script(name: string, flags: string = ""): readonly string[] {
   return ["npm", "run", "--silent", name, "--", ...flags.split(" ").filter((flag) => flag !== "")];
 }
 
+/** Contributors and GitHub's runners are not root, so root runs a command as an ordinary user. */
+function withoutRoot(command: readonly string[]): readonly string[] {
+  const isRoot = process.platform === "linux" && process.getuid?.() === 0;
+  return isRoot ? ["sh", "scripts/checks/as-user.sh", ...command] : command;
+}
+
 /** Runs tests in another order than that of the commit. */
 function inNewOrder(name: string): readonly string[] {
   return script(name, `--sequence.seed=${randomInt(1e9)}`);
@@ -55,7 +61,7 @@ export function listChecks({ isShort }: { readonly isShort: boolean }): readonly
     return [suiteCheck(suite, { group: suite.kind, flags: isShort ? (suite.short ?? suite.nightly) : suite.nightly })];
   });
   return [
-    { name: "tests", group: "quick", commands: [script("test")], tools: ["openssl"] },
+    { name: "tests", group: "quick", commands: [withoutRoot(script("test"))], tools: ["openssl"] },
     { name: "types", group: "quick", commands: [script("typecheck")] },
     { name: "lint", group: "quick", commands: [script("lint")] },
     { name: "format", group: "quick", commands: [script("format", "--check")] },
@@ -67,7 +73,7 @@ export function listChecks({ isShort }: { readonly isShort: boolean }): readonly
       commands: [["node", "scripts/release/check-workflows.ts"]],
       tools: ["micromamba"],
     },
-    { name: "long", group: "long", commands: [script("test:long")], tools: longTools },
+    { name: "long", group: "long", commands: [withoutRoot(script("test:long"))], tools: longTools },
     { name: "start", group: "packages", commands: [script("start")] },
     // It also packs the tarballs, which both lanes of the samples need.
     { name: "loading", group: "samples", commands: [["node", "e2e/installed/check-start.ts"]] },

@@ -1,6 +1,6 @@
 import { execFile } from "node:child_process";
 import { once } from "node:events";
-import { chmodSync, chownSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { promisify } from "node:util";
 import { Worker } from "node:worker_threads";
@@ -154,6 +154,9 @@ describe.skipIf(process.platform !== "linux")("in namespaces", () => {
     "-",
   ];
 
+  // Only root can change an owner, so the member gets another user id instead.
+  const asOtherUser = ["env", "NODE_OPTIONS=--import=data:text/javascript,process.geteuid=()=>4321"];
+
   test("containers that mount one volume in different places exclude each other", async () => {
     const volume = newDirectory();
     const place = newDirectory();
@@ -182,27 +185,20 @@ describe.skipIf(process.platform !== "linux")("in namespaces", () => {
 
   test("another user is rejected with the remedy", async () => {
     const directory = newDirectory();
-    mkdirSync(directory);
-    // Only root can change an owner. Other users mount a folder of root in that place.
-    const isRoot = process.geteuid?.() === 0;
-    mkdirSync(path.join(directory, "tutti-coord"));
-    if (isRoot) chownSync(path.join(directory, "tutti-coord"), 1234, 1234);
-    const wrapper = isRoot ? [] : inShell(`mount --rbind /usr "${directory}/tutti-coord"`);
-    await expect(startMember(directory, wrapper)).rejects.toThrow("run all processes as that user");
+    mkdirSync(path.join(directory, "tutti-coord"), { recursive: true });
+    await expect(startMember(directory, asOtherUser)).rejects.toThrow("run all processes as that user");
   });
 
   test("after a run under sudo, the user is told how to get the directory back", async () => {
     const open = newDirectory();
     const closed = newDirectory();
     for (const directory of [open, closed]) mkdirSync(path.join(directory, "tutti-coord"), { recursive: true });
-    // An unmapped owner is another user, and a folder without permissions is like a private one of root.
+    // A folder without permissions is like a private one of root.
     const asUser = ["unshare", "--map-user=1234", "--map-group=1234"];
     chmodSync(closed, 0);
     onTestFinished(() => chmodSync(closed, 0o700));
     await expect(startMember(closed, asUser)).rejects.toThrow(`sudo chown -R 1234 '${closed}'`);
-    if (process.geteuid?.() === 0) chownSync(path.join(open, "tutti-coord"), 4321, 4321);
-    const mount = process.geteuid?.() === 0 ? [] : inShell(`mount --rbind /usr "${open}/tutti-coord"`);
-    await expect(startMember(open, [...mount, ...asUser])).rejects.toThrow(`sudo chown -R 1234 '${open}/tutti-coord'`);
+    await expect(startMember(open, asOtherUser)).rejects.toThrow(`sudo chown -R 4321 '${open}/tutti-coord'`);
   });
 
   test("on a full disk, a write waits and the lock is kept until there is space", async () => {
