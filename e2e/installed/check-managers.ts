@@ -1,6 +1,6 @@
 // Installs and upgrades packages as install.mjs does, with each package manager: npm run test:interop -- managers [--only PATTERN]
 import { strict as assert } from "node:assert";
-import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, globSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { parseArgs } from "node:util";
 import { gunzipSync, gzipSync } from "node:zlib";
@@ -21,6 +21,8 @@ interface Manager {
   readonly source?: string;
   /** The arguments that install from the lockfile, and fail if it is outdated. */
   readonly frozen: string;
+  /** True if programs start through the manager, as Yarn's Plug'n'Play demands. */
+  readonly hasOwnNode?: boolean;
   /** A project's own override, in its package.json or in other files. */
   readonly manifest?: object;
   readonly files?: Readonly<Record<string, string>>;
@@ -47,7 +49,8 @@ const managers: readonly Manager[] = [
     ...yarn,
     source: "@yarnpkg/cli-dist@4.19.0",
     frozen: "install --immutable",
-    files: { ".yarnrc.yml": `nodeLinker: node-modules\nenableTelemetry: false\nnpmRegistryServer: "${registry}"\n` },
+    files: { ".yarnrc.yml": `enableTelemetry: false\nnpmRegistryServer: "${registry}"\n` },
+    hasOwnNode: true,
   },
   { name: "bun", source: "bun@1.5.0", frozen: "install --frozen-lockfile", manifest: { overrides: override } },
 ];
@@ -71,8 +74,27 @@ function earlierPacks(): string {
   return folder;
 }
 
-function checkManager({ name, source, frozen, manifest, files }: Manager, member: string): void {
-  const command = source === undefined ? [name] : ["npx", "--yes", "--prefer-offline", "--package", source, name];
+function commandOf({ name, source }: Manager): readonly string[] {
+  return source === undefined ? [name] : ["npx", "--yes", "--prefer-offline", "--package", source, name];
+}
+
+/** Runs each package twice on its own files, so that the second run must recover what the first one has stored. */
+function checkDurableWrites(manager: Manager): void {
+  const project = createProject();
+  for (const [file, text] of Object.entries(manager.files ?? {})) project.write(file, text);
+  const command = commandOf(manager);
+  const packages = choosePackages(project.folder, []);
+  installTarballs(planInstallation(project.folder, { packages, manager: manager.name }), { packs, command });
+  project.write("main.mjs", readFileSync(path.join(import.meta.dirname, "durable-writes.mjs"), "utf8"));
+  const names = ["directory", "server", "replica", "topics", "frame", "rdd", "stream", "delta"];
+  for (const count of [1, 2])
+    assert.equal(project.run([...command, "node", "main.mjs"]), names.map((name) => `${name} ${count}\n`).join(""));
+}
+
+function checkManager(manager: Manager, member: string): void {
+  const { name, frozen, manifest, files } = manager;
+  const command = commandOf(manager);
+  const node = manager.hasOwnNode === true ? [...command, "node"] : [process.execPath];
   const workspace = createProject();
   const project = projectIn(path.join(workspace.folder, member));
   const members = member === "" ? {} : { workspaces: ["apps/*"] };
@@ -104,11 +126,11 @@ function checkManager({ name, source, frozen, manifest, files }: Manager, member
   cpSync(workspace.folder, elsewhere.folder, { recursive: true, filter: (file) => !file.endsWith("node_modules") });
   rmSync(workspace.folder, { recursive: true });
   elsewhere.run([...command, ...frozen.split(" ")]);
-  assert.equal(elsewhere.run([process.execPath, "lock.mjs"], { cwd: member }), "5.0.1\n");
+  assert.equal(elsewhere.run([...node, "lock.mjs"], { cwd: member }), "5.0.1\n");
   const cwd = path.relative(workspace.folder, other.folder);
-  assert.equal(elsewhere.run([process.execPath, "thread.mjs"], { cwd }), "thread\n");
-  for (const folder of ["", member])
-    assert.ok(!existsSync(path.join(elsewhere.folder, folder, "node_modules/@duckdb")));
+  assert.equal(elsewhere.run([...node, "thread.mjs"], { cwd }), "thread\n");
+  const engines = ["**/node_modules/@duckdb", ".yarn/unplugged/@duckdb*"];
+  assert.deepEqual(globSync(engines, { cwd: elsewhere.folder }), []);
 }
 
 const earlier = earlierPacks();
@@ -118,4 +140,8 @@ for (const manager of managers)
     const title = `${manager.source ?? manager.name}${member === "" ? "" : " in a workspace"}`;
     if (new RegExp(only).test(title)) await tally.check(title, () => checkManager(manager, member));
   }
+for (const manager of managers.filter(({ hasOwnNode }) => hasOwnNode)) {
+  const title = `${manager.source}: all packages write, lock and recover`;
+  if (new RegExp(only).test(title)) await tally.check(title, () => checkDurableWrites(manager));
+}
 process.exitCode = tally.finish();

@@ -4,7 +4,7 @@ import path from "node:path";
 import { runAsContainer } from "./container.ts";
 import { coordRecipes } from "./coord-recipes.ts";
 import { shownCommand, shownFile } from "./guide-page.ts";
-import { answerOfNext } from "./next.ts";
+import { checkNext, checkNextWithPnpm } from "./next.ts";
 import { installation, type Project } from "../installed/project.ts";
 import { tarballs } from "../installed/tarballs.ts";
 
@@ -41,37 +41,37 @@ function writeTypeScript(project: Project, folder: string): void {
   project.write(`${folder}/triple.ts`, `${imports}export const triple = (x: number) => times(x, Size.Large);\n`);
 }
 
+/** The program for bundlers. Its function also uses a package, which cannot be copied out of a bundle. */
+const programWithZod = `import { z } from "zod";\n${program.replace("triple(x)", "triple(z.number().parse(x))")}`;
 const bundled = ["node", "dist/main.mjs"];
 
 export const recipes: Readonly<Record<string, Recipe>> = {
   esbuild(project) {
+    project.write("esbuild/main.mjs", programWithZod.replace("./triple", "../triple"));
     const command = shownCommand("esbuild");
-    project.run(command);
-    assert.equal(project.run(bundled), "18\n");
+    const runWith = (external: string): string => {
+      project.run(
+        command.map((word) => (word === "--packages=external" ? external : word)),
+        { cwd: "esbuild" },
+      );
+      return project.run(bundled, { cwd: "esbuild" });
+    };
+    assert.equal(runWith("--packages=external"), "18\n");
+    assert.throws(() => runWith("--external:@tutti/*"), /package in a bundle.*--packages=external/);
     // The engine's addon cannot be bundled at all, so a program without frames shows the advice.
-    const withoutSetting = command.map((word) => (word === "--packages=external" ? "--external:@duckdb/*" : word));
-    project.run(withoutSetting);
-    assert.throws(() => project.run(bundled), /thread-worker\.js, so a bundler.*--packages=external/);
+    project.write("esbuild/main.mjs", program.replace("./triple", "../triple"));
+    assert.throws(() => runWith("--external:@duckdb/*"), /thread-worker\.js, so a bundler.*--packages=external/);
   },
 
   webpack(project) {
-    project.write("webpack.config.mjs", shownFile("webpack.config.mjs"));
-    project.run(["npx", "webpack"]);
-    assert.equal(project.run(bundled), "18\n");
+    project.write("webpack/webpack.config.mjs", shownFile("webpack.config.mjs"));
+    project.write("webpack/main.mjs", programWithZod.replace("./triple", "../triple"));
+    project.run(["npx", "webpack"], { cwd: "webpack" });
+    assert.equal(project.run(bundled, { cwd: "webpack" }), "18\n");
   },
 
-  async next(project) {
-    project.write("next/next.config.mjs", shownFile("next.config.mjs"));
-    project.write("next/package.json", '{ "private": true, "type": "module" }');
-    project.write("next/app/layout.js", "export default ({ children }) => <html><body>{children}</body></html>;\n");
-    const handler = program
-      .replace("./triple.mjs", "../../triple.mjs")
-      .replace(/console\.log\((.*)\);\n[^]*/, "export const GET = async () => Response.json($1);\n");
-    project.write("next/app/sum/route.js", `${handler}export const dynamic = "force-dynamic";\n`);
-    project.write("next/triple.mjs", "export const triple = (x) => x * 3;\n");
-    project.run(["npx", "next", "build"], { cwd: "next" });
-    assert.equal(await answerOfNext(path.join(project.folder, "next"), "/sum"), "18");
-  },
+  next: checkNext,
+  "next with pnpm": checkNextWithPnpm,
 
   vitest(project) {
     project.write("sum.test.mjs", `import { expect, test } from "vitest";\n${testOf("18")}`);
@@ -92,6 +92,20 @@ export const recipes: Readonly<Record<string, Recipe>> = {
     project.write("jest.config.mjs", shownFile("jest.config.mjs"));
     project.write("jest/sum.test.js", testOf("18").replace("./triple.mjs", "../triple.mjs"));
     project.run([...shownCommand("jest.js"), "jest/sum.test.js"]);
+  },
+
+  "jest with CommonJS"(project) {
+    project.write("jest-cjs/jest.config.mjs", shownFile("jest.config.mjs"));
+    project.write(
+      "jest-cjs/submit.test.cjs",
+      `const { createExecutor } = require("@tutti/runtime");
+      test("a function runs on a thread", async () => {
+        const executor = createExecutor({ threads: 1 });
+        expect(await executor.submit((x) => x + 1, 2)).toBe(3);
+        await executor.close();
+      }, 60_000);`,
+    );
+    project.run([...shownCommand("jest.js"), "--config=jest-cjs/jest.config.mjs"]);
   },
 
   kafkajs(project) {

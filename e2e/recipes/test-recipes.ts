@@ -5,9 +5,11 @@ import { parseArgs } from "node:util";
 import { chooseNames, createTally } from "@tutti/testkit";
 import { createProject, projectIn } from "../installed/project.ts";
 import { tarballs } from "../installed/tarballs.ts";
+import { nextPackages } from "./next.ts";
 import { recipes, writeProgram } from "./recipes.ts";
 
 const tools = [
+  ...nextPackages,
   "@nestjs/common@11.2.14",
   "@nestjs/core@11.2.14",
   "@nestjs/microservices@11.2.12",
@@ -20,10 +22,7 @@ const tools = [
   "eslint@10.17.0",
   "jest@30.5.2",
   "kafkajs@2.2.4",
-  "next@16.5.2",
   "pm2@7.0.4",
-  "react@19.3.1",
-  "react-dom@19.3.1",
   "ts-jest@29.4.15",
   "tsx@4.23.16",
   "typescript@6.0.2",
