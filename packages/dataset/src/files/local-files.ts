@@ -136,16 +136,33 @@ async function warnOfDenied(cwd: string, pattern: string): Promise<void> {
   }
 }
 
+/** A larger read first asks for the size of its file. */
+const blindBytesMax = 16 * 1024;
+
 function reader(name: string, file: FileHandle): FileReader {
+  let size: number | undefined;
+  const fill = async (buffer: Buffer, position: number, length: number = buffer.length): Promise<Buffer> => {
+    let filled = 0;
+    while (filled < length) {
+      const { bytesRead } = await reading(name, file.read(buffer, filled, length - filled, position + filled));
+      if (bytesRead === 0) break;
+      filled += bytesRead;
+    }
+    return buffer.subarray(0, filled);
+  };
   return {
-    async read(position, length, buffer = Buffer.allocUnsafeSlow(length)) {
-      let filled = 0;
-      while (filled < length) {
-        const { bytesRead } = await reading(name, file.read(buffer, filled, length - filled, position + filled));
-        if (bytesRead === 0) break;
-        filled += bytesRead;
+    async read(position, length, spare) {
+      if (spare !== undefined) return await fill(spare, position, length);
+      // V8 collects the whole heap after each 64 MB of new buffers, so thousands of small files must not get large ones.
+      if (length > blindBytesMax) size ??= (await reading(name, file.stat())).size;
+      const restBytes = Math.max(0, (size ?? Infinity) - position);
+      if (restBytes + 1 < length) {
+        const rest = await fill(Buffer.allocUnsafeSlow(restBytes + 1), position);
+        // The extra byte shows that the file has grown, or that its size is unknown.
+        if (rest.length <= restBytes) return rest;
+        size = Infinity;
       }
-      return buffer.subarray(0, filled);
+      return await fill(Buffer.allocUnsafeSlow(length), position);
     },
     close: () => file.close(),
   };

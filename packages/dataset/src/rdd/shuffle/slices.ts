@@ -37,9 +37,10 @@ export class Slices {
   }
 }
 
-/** Distributes pairs over slices by the hash of their key. */
+/** Distributes the pairs of a table over slices by the hash of their key. */
 export function cutByKey(pairs: readonly unknown[], sliceCount: number): unknown[][] {
-  const slices = new Slices({ sliceCount, hasPlainTuples: true });
+  // A mark takes more memory than it saves time if most slices have one pair. These pairs are plain in any case.
+  const slices = new Slices({ sliceCount, hasPlainTuples: pairs.length > sliceCount });
   slices.addByKey(pairs);
   return slices.lists;
 }
