@@ -3,6 +3,7 @@ import { messageOf } from "@tutti/stdx";
 import { RuntimeError } from "../../runtime-error.ts";
 import { createEventCounts } from "../web/metrics.ts";
 import { readLastLines } from "./last-lines.ts";
+import { RecentLines } from "./recent-lines.ts";
 
 /** Version of the line format. */
 const version = 1;
@@ -33,24 +34,23 @@ export function openEventLog(path: string | undefined, warn: (problem: string) =
   /** True from a failed write until one succeeds. */
   let isFailing = false;
   let hasWarned = false;
-  let lines: string[] = [];
+  let recent = new RecentLines(linesMax);
   const listeners = new Set<(line: string) => void>();
   let counts = createEventCounts();
-  /** Number of `lines` that `counts` includes. */
-  let countedLength = 0;
-  const countNewLines = (): void => {
-    counts.add(lines.slice(countedLength));
-    countedLength = lines.length;
+  const remember = (line: string): void => {
+    recent.add(line);
+    counts.add([line]);
   };
   const reload = (): void => {
     if (path === undefined) return;
     try {
-      lines = readLines(path);
+      const lines = readLines(path);
+      recent = new RecentLines(linesMax);
+      counts = createEventCounts();
+      for (const line of lines) remember(line);
     } catch (thrown) {
-      return warn(`${messageOf(thrown)}; the page shows only the events of this master`);
+      warn(`${messageOf(thrown)}; the page shows only the events that this master has seen`);
     }
-    counts = createEventCounts();
-    countedLength = 0;
   };
   const append = (line: string): void => {
     if (file === undefined) return;
@@ -79,24 +79,16 @@ export function openEventLog(path: string | undefined, warn: (problem: string) =
       // Monotonic times of this process mean nothing to readers.
       const { atMs: _atMs, ...rest } = told;
       const line = JSON.stringify({ v: version, at: new Date().toISOString(), event, ...rest });
-      lines.push(line);
-      if (lines.length > linesMax) {
-        countNewLines();
-        lines = lines.slice(-linesMax / 2);
-        countedLength = lines.length;
-      }
+      remember(line);
       append(line);
       for (const listener of [...listeners]) listener(line);
     },
-    lines: () => lines,
+    lines: () => recent.all(),
     follow(listener) {
       listeners.add(listener);
       return () => listeners.delete(listener);
     },
-    metrics() {
-      countNewLines();
-      return counts.metrics();
-    },
+    metrics: () => counts.metrics(),
     reload,
     close() {
       if (file !== undefined) closeSync(file);
