@@ -299,7 +299,6 @@ const remarks: readonly string[] = [
   "`@tutti/consensus` replicates",
   "See the [limits]",
   "`ReplicaOptions` and `ZabOptions` have the defaults",
-  "If each voter is available with probability",
   "`@tutti/coord` has the guarantees of ZooKeeper:",
   "The connected server serves reads from its own state, which may lag",
   "`@tutti/topics`, in this process and through `connectTopics`:",

@@ -75,7 +75,7 @@ export interface ContextOptions extends StateOptions {
    * least 2.
    */
   readonly partitionCount?: number;
-  /** With `auto`: smaller queries are not split. Default: 1 GiB. */
+  /** With `auto`: smaller queries are not split, and neither is a query on a cluster with one slot. Default: 1 GiB. */
   readonly partitionedBytesMin?: number;
   /** For split queries: a side of a join up to this size is broadcast to all tasks. Default: 10 MiB, as in Spark. */
   readonly broadcastBytesMax?: number;

@@ -7,12 +7,13 @@ export interface CallOptions {
   readonly signal?: AbortSignal | undefined;
   /**
    * A call fails with `timeout` if it takes longer, including its time in the queue. An item of `map` is not charged for waiting behind
-   * the other items. Default: no limit.
+   * the other items. Calls with a limit below 200 are not sent in batches. Default: no limit.
    */
   readonly timeoutMs?: number | undefined;
   /**
    * A call fails with `timeout` if its function runs longer in one attempt. The queue, the start of a thread and the import of modules
-   * do not count. With `threads: 0`, it ends only a function that awaits. Default: no limit. workerpool: `timeout`.
+   * do not count. With `threads: 0`, it ends only a function that awaits. Calls with this option are not sent in batches.
+   * Default: no limit. workerpool: `timeout`.
    */
   readonly runTimeoutMs?: number | undefined;
   /** How often a call is repeated if its function throws. Default: 0. */

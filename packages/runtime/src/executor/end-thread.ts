@@ -48,7 +48,10 @@ export async function endThread(worker: Worker, words: ThreadWords, askToRetire:
 const importMsMax = 30_000;
 const importPollMs = 1_000;
 
-/** Waits while a thread imports modules and runs no function, unless it `givesWay`. Resolves to true if `isStuck` still holds afterwards. */
+/**
+ * Waits while a thread imports modules and runs no function, for at most `importMsMax`. `givesWay` ends the wait earlier, if a call of
+ * another function is waiting. Resolves to true if `isStuck` still holds afterwards.
+ */
 export async function isStuckAfterImports(
   words: ThreadWords,
   isStuck: () => boolean,

@@ -464,7 +464,10 @@ export interface TopicsOptions {
    * - `disk`: records are acknowledged after a sync of the disk.
    */
   readonly durability?: "process" | "disk";
-  /** Free space below which records are rejected. Default: an eighth of the disk, and at most 128 MiB. */
+  /**
+   * Free space below which records are rejected. In case another program takes it, a server also keeps a file `_ballast` that it can
+   * delete: up to 1 MiB, or 21 MiB in an ensemble. Default: an eighth of the disk, and at most 128 MiB.
+   */
   readonly diskReserveBytes?: number | undefined;
   /** Time between two runs of retention and compaction. Default 30000. */
   readonly cleanEveryMs?: number;

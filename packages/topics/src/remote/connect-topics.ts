@@ -35,7 +35,10 @@ export interface ConnectOptions {
   readonly clientId?: string;
   /** Time limit of `connectTopics`. Default 5000; 0 allows one attempt. */
   readonly connectTimeoutMs?: number;
-  /** Time limit of each later call, with its retries. A transfer that moves bytes may take longer. Default 60000; `Infinity` has no limit. */
+  /**
+   * Time limit of each later call, with its retries. A transfer that moves bytes may take longer. An attempt gets at least 1.5 s, so 0
+   * allows one attempt. `close` shortens the limits of pending calls to 20 s. Default 60000; `Infinity` has no limit.
+   */
   readonly timeoutMs?: number;
   /** Receives a warning when a call begins to retry because a server is lost, and the names of created and deleted topics. Default none. */
   readonly logger?: Logger;

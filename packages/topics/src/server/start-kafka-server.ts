@@ -38,7 +38,10 @@ export interface KafkaServerOptions extends TopicsOptions, SecurityOptions {
   readonly advertisedAddress?: string;
   /** Partitions of a topic that a client creates by using it, default 1; 0: it must create topics first. */
   readonly partitionsOfNewTopics?: number;
-  /** Memory for the fetch responses of all clients. Default 128 MiB. */
+  /**
+   * Memory for the fetch responses of all clients. Responses shrink as it fills. When it is full, a client that reads nothing for 3 s
+   * is disconnected. Default 128 MiB.
+   */
   readonly fetchMemoryBytes?: number | undefined;
   /** Port for `/metrics` and `/health`, default none. */
   readonly metrics?: MetricsOptions | undefined;
