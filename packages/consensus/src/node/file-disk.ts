@@ -57,9 +57,11 @@ async function openReader(path: string): Promise<DiskReader | undefined> {
   });
   const read = async (offset: number, length: number): Promise<Uint8Array> => {
     const bytes = new Uint8Array(length);
+    // Under the Plug'n'Play of Yarn 4.9 and earlier, a handle takes any other array for its options.
+    const target = Buffer.from(bytes.buffer);
     let done = 0;
     while (done < length) {
-      const { bytesRead } = await handle.read(bytes, done, length - done, offset + done);
+      const { bytesRead } = await handle.read(target, done, length - done, offset + done);
       if (bytesRead === 0) break;
       done += bytesRead;
     }
