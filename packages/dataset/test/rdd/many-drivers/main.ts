@@ -42,6 +42,9 @@ function residentMiBOf({ process: { pid } }: Member): number {
 
 const medianOf = (samples: readonly number[]): number => samples.toSorted((a, b) => a - b)[samples.length >> 1] ?? 0;
 
+// V8 grows and shrinks the young generation of each thread by over 100 MB, which would hide a leak.
+process.env["NODE_OPTIONS"] = `${process.env["NODE_OPTIONS"] ?? ""} --max-semi-space-size=2`;
+
 const tally = createTally();
 const cluster = await startMembers({ masterCount: 1, workerCount: 2, sessionTimeoutMs, cwd: packageFolder });
 const members = [...cluster.masters, ...cluster.workers].map((member, index) => ({
