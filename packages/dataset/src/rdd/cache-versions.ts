@@ -1,9 +1,10 @@
 import { findDirectFiles } from "../files/find-files.ts";
 import { nodesOf, type Lineage } from "./lineage.ts";
+import type { PlanOptions } from "./plan-job.ts";
 
 type Persisted = Extract<Lineage, { kind: "persist" }>;
 
-/** The paths, sizes and times of the files of each source, as a string. */
+/** The splits of each source, and the paths, sizes and times of its files, as a string. */
 export type Listings = ReadonlyMap<Lineage, string>;
 
 /**
@@ -25,14 +26,21 @@ export class CacheVersions {
   #count: number = 0;
 
   /** Lists the files from which a job computes persisted RDDs. Splits do not show that a local file was written again. */
-  async list(lineage: Lineage, isKept: (key: string) => boolean, signal: AbortSignal): Promise<Listings> {
+  async list(
+    lineage: Lineage,
+    { kept, splits }: Pick<PlanOptions, "kept" | "splits">,
+    signal: AbortSignal,
+  ): Promise<Listings> {
+    const isKept = (key: string): boolean => kept.has(key);
     const listings = new Map<Lineage, string>();
     for (const cache of nodesOf(lineage, isKept)) {
       if (cache.kind !== "persist" || isKept(cache.key)) continue;
       for (const node of narrowStepsOf(cache) ?? []) {
         if (!("path" in node) || listings.has(node)) continue;
         const keepsCoding = node.kind === "files" && node.as === "bytes";
-        listings.set(node, JSON.stringify(await findDirectFiles(node.path, signal, { keepsCoding })));
+        const files = await findDirectFiles(node.path, signal, { keepsCoding });
+        // The splits can be older than the listing, for example in a long iteration.
+        listings.set(node, JSON.stringify([files, splits.get(node)]));
       }
     }
     return listings;

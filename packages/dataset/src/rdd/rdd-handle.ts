@@ -183,7 +183,7 @@ export class RddHandle {
   async #withVersions(plan: PlanOptions, { signal }: QueryScope): Promise<PlanOptions> {
     const { cacheVersions, locator } = this.host;
     if (cacheVersions === undefined) return plan;
-    const list = (): Promise<Listings> => cacheVersions.list(this.lineage, (key) => plan.kept.has(key), signal);
+    const list = (): Promise<Listings> => cacheVersions.list(this.lineage, plan, signal);
     const listings = await reportingAbort(() => withLocator(locator, list), signal);
     return { ...plan, versionOf: (cache) => cacheVersions.assign(cache, listings) };
   }
