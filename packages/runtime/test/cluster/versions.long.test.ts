@@ -6,18 +6,25 @@ import { expect, onTestFinished, test } from "vitest";
 import { startMembers } from "./member-processes.ts";
 import { startTestCluster } from "./worker-processes.ts";
 
-/** Writes a project whose function `price` uses `tax` through a module, and so `rates`. Only `draw` uses `chart`. */
+/**
+ * Writes a project whose function `price` uses `tax` through a module, and so `rates`. Only `draw` uses `chart`.
+ * `show` uses the devDependency `format`, of which `chart` has another version.
+ */
 function writeProject(version: string): string {
   const folder = scratchFolder();
-  const manifest = (name: string, own: string, dependencies = {}) =>
-    JSON.stringify({ name, version: own, type: "module", main: "index.js", dependencies });
+  const manifest = (name: string, own: string, dependencies = {}, devDependencies = {}) =>
+    JSON.stringify({ name, version: own, type: "module", main: "index.js", dependencies, devDependencies });
   const files = {
-    "package.json": manifest("shop", "1.0.0", { tax: "*", chart: "*" }),
+    "package.json": manifest("shop", "1.0.0", { tax: "*", chart: "*" }, { format: "*" }),
     "node_modules/tax/package.json": manifest("tax", "1.0.0", { rates: "*" }),
     "node_modules/tax/index.js": 'export { rate } from "rates";',
     "node_modules/rates/package.json": manifest("rates", version),
     "node_modules/rates/index.js": `export const rate = () => "${version}";`,
-    "node_modules/chart/package.json": manifest("chart", version),
+    "node_modules/chart/package.json": manifest("chart", version, { format: "1" }),
+    "node_modules/chart/node_modules/format/package.json": manifest("format", "1.0.0"),
+    "node_modules/format/package.json": manifest("format", "3.0.0"),
+    "node_modules/format/index.js": "export const pad = () => 1;",
+    "show.js": 'import { pad } from "format"; export const show = () => pad();',
     "node_modules/chart/index.js": "export const bar = () => 1;",
     "lib.js": 'import { rate } from "tax"; export const gross = () => rate();',
     "price.js": 'import { gross } from "./lib.js"; export const price = () => gross();',
@@ -45,12 +52,14 @@ test.for(Object.entries(clusters))(
     const load = (file: string) => import(pathToFileURL(path.join(project, file)).href);
     const { price } = (await load("price.js")) as { price: () => string };
     const { draw } = (await load("draw.js")) as { draw: () => number };
+    const { show } = (await load("show.js")) as { show: () => number };
     const differences = async (work: () => Promise<unknown>) =>
       (await collectWarnings(work)).flatMap(
         (text) => /the worker w\d+ on .* program: (.*)\. A job/.exec(text)?.[1] ?? [],
       );
 
     expect(await differences(() => executor.submit(() => 1))).toEqual([]);
+    expect(await differences(() => executor.submit(show))).toEqual([]);
     expect(await differences(() => executor.submit(price))).toEqual(["rates 1.0.0 instead of 2.0.0"]);
 
     const module = { specifier: "tasks", url: new URL("../executor/tasks.ts", import.meta.url).href };

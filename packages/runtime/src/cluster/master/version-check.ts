@@ -36,7 +36,7 @@ function describeDifferences(used: readonly PackageVersion[], present: readonly 
   const byName = Map.groupBy(present, ({ name }) => name);
   const texts = used.flatMap(({ name, version }) => {
     const versions = byName.get(name)?.map((one) => one.version) ?? [version];
-    return versions.includes(version) ? [] : `${name} ${versions.join(" and ")} instead of ${version}`;
+    return versions.includes(version) ? [] : `${name} ${[...new Set(versions)].join(" and ")} instead of ${version}`;
   });
   return [...new Set(texts)];
 }

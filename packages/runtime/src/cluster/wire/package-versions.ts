@@ -1,4 +1,4 @@
-import { installedFolderOf, manifestIn, packageFolderOf } from "../../shipping/project/project-paths.ts";
+import { installedFolderOf, manifestIn, packageFolderOf, type Manifest } from "../../shipping/project/project-paths.ts";
 import { PackageSet, type PackageVersion } from "./used-packages.ts";
 
 /** Field of a member's introduction with the versions of its packages, as JSON. Earlier releases do not send it. */
@@ -12,30 +12,39 @@ const ownPackages: readonly string[] = ["@tutti/runtime", "@tutti/dataset"];
 /** The introduction has 16 KiB. */
 const packagesMax = 150;
 
+function projectManifest(): Manifest {
+  return manifestIn(packageFolderOf(process.cwd()) ?? process.cwd());
+}
+
 /** Returns the names of Tutti's packages and of the dependencies of the working directory's project. */
 function directNames(): readonly string[] {
-  const { dependencies } = manifestIn(packageFolderOf(process.cwd()) ?? process.cwd());
-  return [...new Set([...ownPackages, ...Object.keys(dependencies ?? {})])];
+  return [...new Set([...ownPackages, ...Object.keys(projectManifest().dependencies ?? {})])];
+}
+
+/** Leaves out the packages that are not installed. */
+function versionsOf(names: readonly string[]): readonly PackageVersion[] {
+  return names.flatMap((name) => {
+    const folder = installedFolderOf(name, process.cwd());
+    const version = folder && manifestIn(folder).version;
+    return version === undefined ? [] : { name, version };
+  });
 }
 
 /** Returns the installed versions of Tutti's packages and of the program's dependencies. */
 export function installedVersions(): Versions {
   return Object.fromEntries(
-    directNames()
-      .slice(0, packagesMax)
-      .flatMap((name) => {
-        const folder = installedFolderOf(name, process.cwd());
-        const version = folder && manifestIn(folder).version;
-        return version === undefined ? [] : [[name, version]];
-      }),
+    versionsOf(directNames().slice(0, packagesMax)).map(({ name, version }) => [name, version]),
   );
 }
 
-/** Like {@link installedVersions}, with indirect dependencies and without a limit. */
+/** Like {@link installedVersions}, with indirect dependencies, with the project's other direct ones, and without a limit. */
 export function installedPackages(): readonly PackageVersion[] {
   const packages = new PackageSet();
   for (const name of directNames()) packages.add(process.cwd(), name);
-  return packages.versions;
+  // Following these too would delay the start, because tools have hundreds of dependencies.
+  const { devDependencies, optionalDependencies, peerDependencies } = projectManifest();
+  const others = versionsOf(Object.keys({ ...devDependencies, ...optionalDependencies, ...peerDependencies }));
+  return [...packages.versions, ...others];
 }
 
 /** Returns the packages in the introduction of a member. */
