@@ -13,7 +13,8 @@ const frame = `${context}.sparkSql\`select 1 as id\``;
 const kafka = `{ servers: ${address}, topic: "t" }`;
 const tableOf = (store: string, options: string): string =>
   `${context}.read.from(${entry(`connectors/${store}`)}.${store}Table({ table: "t", ${options} })).count()`;
-const idOnly = `${entry("dataset")}.struct({ id: ${entry("dataset")}.t.string })`;
+const text = `${entry("dataset")}.t.string`;
+const schema = `${entry("dataset")}.struct({ id: ${text}, name: ${text} })`;
 
 const uses: Readonly<Record<string, readonly Use[]>> = {
   "@tutti/runtime": [
@@ -29,8 +30,8 @@ const uses: Readonly<Record<string, readonly Use[]>> = {
     ["@platformatic/kafka", `${entry("dataset/kafka")}.readKafka(${context}, ${kafka}).count()`],
     [
       "@platformatic/kafka",
-      `${entry("dataset/streaming")}.stream(${context}).from(${entry("dataset/kafka")}.kafkaSource(${kafka}))` +
-        `.writeTo(() => {}).processAllAvailable()`,
+      `(await ${entry("dataset/streaming")}.stream(${context}).from(${entry("dataset/kafka")}.kafkaSource(${kafka}))` +
+        `.writeTo(() => {})).processAllAvailable()`,
     ],
   ],
   "@tutti/topics": [["@platformatic/kafka", `${entry("topics")}.connectTopics(${address})`]],
@@ -38,7 +39,7 @@ const uses: Readonly<Record<string, readonly Use[]>> = {
     ["pg", tableOf("postgres", 'url: "postgres://127.0.0.1:1/d"')],
     ["mysql2", tableOf("mysql", 'url: "mysql://127.0.0.1:1/d"')],
     ["cassandra-driver", tableOf("cassandra", `contactPoints: [${address}], localDataCenter: "d", keyspace: "k"`)],
-    ["@tutti/coord", tableOf("hbase", `zookeeper: ${address}, schema: ${idOnly}, key: "id"`)],
+    ["@tutti/coord", tableOf("hbase", `zookeeper: ${address}, schema: ${schema}, key: "id", family: "d"`)],
   ],
 };
 

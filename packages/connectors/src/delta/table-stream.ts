@@ -55,6 +55,8 @@ export class DeltaStream implements TableStream<DeltaOffset> {
   #versionMax: number = Infinity;
   /** The last result of `#versionAt`, because a large version has many batches. */
   #known: StreamVersion | undefined;
+  /** The columns that the stream reads. undefined: all. */
+  #columns: Schema | undefined;
   /** The metadata at the last version that was read. */
   #lastRead: { readonly version: number; readonly metadata: Metadata } | undefined;
   readonly #reportSkip: ReturnType<typeof skipReporter>;
@@ -110,7 +112,11 @@ export class DeltaStream implements TableStream<DeltaOffset> {
     return end === after ? undefined : { ...end, commit: await this.#commitAt(end, snapshot) };
   }
 
-  async read(after: DeltaOffset | undefined, upTo: DeltaOffset, columns?: Schema): ReturnType<TableStream["read"]> {
+  declareColumns(columns: Schema): void {
+    this.#columns = columns;
+  }
+
+  async read(after: DeltaOffset | undefined, upTo: DeltaOffset): ReturnType<TableStream["read"]> {
     const { root } = this.#log;
     const snapshot = await this.#snapshot(upTo);
     const from = after ?? { version: upTo.start, fileCount: 0 };
@@ -126,7 +132,7 @@ export class DeltaStream implements TableStream<DeltaOffset> {
       if (files.length === 0) continue;
       parts.push(files);
       if (!forms.has(earlier))
-        forms.set(earlier, metadataToRead({ root, version, earlier, latest: snapshot.metadata }, columns));
+        forms.set(earlier, metadataToRead({ root, version, earlier, latest: snapshot.metadata }, this.#columns));
     }
     const [metadata, ...others] = forms.values();
     if (others.some((other) => !isDeepStrictEqual(other, metadata)))

@@ -32,11 +32,10 @@ export interface TableStream<Offset = unknown> extends Pick<
   StreamSource<Offset>,
   "ownsOffset" | "prepare" | "latest" | "freeze" | "backlog" | "lag"
 > {
-  /**
-   * Returns a source with the rows after one offset, up to and including another. They must be the same after a restart. `columns` are
-   * those that the stream reads, with their declared types; undefined: all.
-   */
-  read(after: Offset | undefined, upTo: Offset, columns?: Schema): Promise<AnyTableSource>;
+  /** Returns a source with the rows after one offset, up to and including another. They must be the same after a restart. */
+  read(after: Offset | undefined, upTo: Offset): Promise<AnyTableSource>;
+  /** Called before the first `read` with the columns that the stream reads, and their declared types. */
+  readonly declareColumns?: (columns: Schema) => void;
 }
 
 /** The argument of {@link TableSource.open}. */

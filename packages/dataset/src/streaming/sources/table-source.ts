@@ -14,6 +14,7 @@ export function tableStreamSource(table: AnyTableSource, frames: FrameSource, co
       "invalid-argument",
       `${table.name} is a table, which is no source for streams; use read.from`,
     );
+  stream.declareColumns?.(columns);
   const source: StreamSource = {
     isReplayable: true,
     location: `table:${table.name}`,
@@ -21,7 +22,7 @@ export function tableStreamSource(table: AnyTableSource, frames: FrameSource, co
     prepare: () => callStore(table, () => stream.prepare?.()),
     freeze: () => callStore(table, () => stream.freeze?.()),
     latest: (after) => callStore(table, () => stream.latest(after)),
-    read: async (after, upTo) => frames.read.from(await callStore(table, () => stream.read(after, upTo, columns))),
+    read: async (after, upTo) => frames.read.from(await callStore(table, () => stream.read(after, upTo))),
     ...(typeof stream.lag === "function" && { lag: stream.lag.bind(stream) }),
     ...(stream.backlog && { backlog: stream.backlog.bind(stream) }),
   };
