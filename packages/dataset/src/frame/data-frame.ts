@@ -346,6 +346,14 @@ export interface DataFrame<
   /**
    * Declares the event time of a stream, and how late rows may arrive: `"10 seconds"`. Windows close when the latest
    * event time is later than their end by this delay. Has no effect on other frames.
+   *
+   * A window also closes if it is over another window, or over a time that is derived from the event time by a constant interval,
+   * `dateTrunc`, `toDate`, `fromUtcTimestamp` or `toUtcTimestamp`. It stays open longer, by as much as the derived time can lag. Append
+   * mode can also group by such a time itself. Update mode evicts groups only if the time is derived within the call of `timeWindow`.
+   *
+   * If `groupBy` has several event times, the session or the first window closes the groups. A later step on one of the other times
+   * waits that much longer. If the gap of a session is a column, as in `sessionWindow(c.at, c.gap)`, only the session counts as an event
+   * time. A second key such as `timeWindow(c.at, "1 hour")` is then an ordinary column for later steps.
    * @param name The column with the event time.
    * @param delay A duration, such as `"10 seconds"`.
    * @throws `invalid-argument` if the delay is negative or not a duration.

@@ -68,7 +68,10 @@ export interface StreamReader<S extends Shape = Row> {
   parquet(directory: string, options?: ParquetReadOptions & FileStreamOptions): DataFrame<S>;
   /** Reads the text files that appear in a directory, one row for each line. */
   text(directory: string, options?: FileStreamOptions): DataFrame<{ readonly value: string }>;
-  /** Follows a local log file, or those that match a glob, line by line and across rotations. */
+  /**
+   * Follows a local log file, or those that match a glob, line by line and across rotations. Files that were rotated before the first
+   * start are not read. A last line without a line end is returned two seconds after its file was rotated.
+   */
   tail(file: string, options?: TailOptions): DataFrame<{ readonly value: string }>;
   /** Reads lines from a TCP server. Lines cannot be read again, so the query cannot have a checkpoint. */
   socket(address: SocketAddress): DataFrame<{ readonly value: string }>;

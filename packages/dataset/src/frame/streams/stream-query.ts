@@ -38,7 +38,7 @@ export interface StreamOptions {
   readonly name?: string;
   /** Default: `append`. Spark: `outputMode`. */
   readonly mode?: OutputMode;
-  /** Decides when a batch starts. Default: as soon as there are new rows; with a checkpoint, small batches are up to 30 ms apart. */
+  /** Decides when a batch starts. Default: as soon as there are new rows; with a checkpoint, small batches are up to 30 ms apart. `{ everyMs: 0 }` removes that pause. */
   readonly trigger?: StreamTrigger;
   /**
    * Directory for the progress and the state of the query. If the program starts again, the query continues where it
@@ -59,13 +59,16 @@ export interface StreamOptions {
   readonly closeWindows?: CloseWindows;
   /**
    * Event times that are more than this ahead of the clock do not advance the watermark, so that one wrong timestamp cannot make all
-   * later rows late. A start also discards stored watermarks beyond this limit. Default: no limit, but a watermark that is over a day
-   * ahead causes the warning `TUTTI_STREAM_GAP`.
+   * later rows late. A start also discards stored watermarks beyond this limit, with a warning that never fails the query. Default: no
+   * limit, but a watermark that is over a day ahead causes the warning `TUTTI_STREAM_GAP` before it is committed.
    */
   readonly eventTimeAheadMsMax?: number;
   /**
    * Decides about records that are not valid rows: `fail` ends the query, `skip` counts them in the progress, and `deadLetters` also
    * writes them to a target. A query can continue its checkpoint with another policy. Default: `fail`.
+   *
+   * In a dead letter's `record`, U+FFFD replaces invalid UTF-8 and zero bytes, and `bytes` then has the original. If the target rejects a
+   * long dead letter, it gets the first 10,000 characters, with a warning.
    */
   readonly badRecords?: "fail" | "skip" | { readonly deadLetters: StreamTarget<DeadLetterShape> };
   /**
