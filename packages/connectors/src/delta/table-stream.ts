@@ -118,6 +118,7 @@ export class DeltaStream implements TableStream<DeltaOffset> {
 
   async read(after: DeltaOffset | undefined, upTo: DeltaOffset): ReturnType<TableStream["read"]> {
     const { root } = this.#log;
+    const columns = this.#columns;
     const snapshot = await this.#snapshot(upTo);
     const from = after ?? { version: upTo.start, fileCount: 0 };
     const parts: (readonly AddFile[])[] = [];
@@ -132,7 +133,7 @@ export class DeltaStream implements TableStream<DeltaOffset> {
       if (files.length === 0) continue;
       parts.push(files);
       if (!forms.has(earlier))
-        forms.set(earlier, metadataToRead({ root, version, earlier, latest: snapshot.metadata }, this.#columns));
+        forms.set(earlier, metadataToRead({ root, version, earlier, latest: snapshot.metadata }, columns));
     }
     const [metadata, ...others] = forms.values();
     if (others.some((other) => !isDeepStrictEqual(other, metadata)))
