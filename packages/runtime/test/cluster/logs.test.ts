@@ -1,4 +1,4 @@
-import { rmSync, truncateSync, writeFileSync } from "node:fs";
+import { renameSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { collectWarnings, scratchFolder } from "@tutti/testkit";
 import { expect, onTestFinished, test } from "vitest";
@@ -39,6 +39,42 @@ test.runIf(process.platform === "linux")(
     expect(log.lines()).toHaveLength(2);
   },
 );
+
+const eventsIn = (file: string) => readLines(file).map((line) => (JSON.parse(line) as { event: string }).event);
+
+test("the first event after the torn line of a killed master is kept, also at a takeover", () => {
+  const file = newFile();
+  writeFileSync(file, '{"eve');
+  const log = openEventLog(file, expect.unreachable);
+  onTestFinished(() => log.close());
+  log.write("deposed", {});
+  writeFileSync(file, '{"eve', { flag: "a" });
+  log.reload();
+  log.write("elected", {});
+  expect(eventsIn(file)).toEqual(["deposed", "elected"]);
+});
+
+test("an event log that is deleted or rotated continues under its name", () => {
+  const file = newFile();
+  const log = openEventLog(file, expect.unreachable);
+  onTestFinished(() => log.close());
+  rmSync(file);
+  log.write("elected", {});
+  renameSync(file, `${file}.1`);
+  writeFileSync(file, "");
+  log.write("deposed", {});
+  expect([eventsIn(`${file}.1`), eventsIn(file)]).toEqual([["elected"], ["deposed"]]);
+});
+
+test("an event log whose directory is deleted warns once", () => {
+  const file = newFile();
+  const problems: string[] = [];
+  const log = openEventLog(file, (problem) => problems.push(problem));
+  onTestFinished(() => log.close());
+  rmSync(path.dirname(file), { recursive: true });
+  for (const event of ["elected", "deposed"]) log.write(event, {});
+  expect(problems).toEqual([expect.stringContaining("ENOENT")]);
+});
 
 test("a standby can take over after its event log was deleted", () => {
   const file = newFile();

@@ -1,8 +1,8 @@
-import { closeSync, openSync, writeFileSync } from "node:fs";
 import { messageOf } from "@tutti/stdx";
 import { RuntimeError } from "../../runtime-error.ts";
 import { createEventCounts } from "../web/metrics.ts";
 import { readLastLines } from "./last-lines.ts";
+import { LineFile } from "./line-file.ts";
 import { RecentLines } from "./recent-lines.ts";
 
 /** Version of the line format. */
@@ -30,9 +30,7 @@ export interface EventLog {
  * open the file; later failures go to `warn`.
  */
 export function openEventLog(path: string | undefined, warn: (problem: string) => void): EventLog {
-  let file: number | undefined;
-  /** True from a failed write until one succeeds. */
-  let isFailing = false;
+  let file: LineFile | undefined;
   let hasWarned = false;
   let recent = new RecentLines(linesMax);
   const listeners = new Set<(line: string) => void>();
@@ -43,6 +41,7 @@ export function openEventLog(path: string | undefined, warn: (problem: string) =
   };
   const reload = (): void => {
     if (path === undefined) return;
+    file?.recheckEnd();
     try {
       const lines = readLines(path);
       recent = new RecentLines(linesMax);
@@ -53,20 +52,16 @@ export function openEventLog(path: string | undefined, warn: (problem: string) =
     }
   };
   const append = (line: string): void => {
-    if (file === undefined) return;
     try {
-      // A failed write may have left a part of its line.
-      writeFileSync(file, `${isFailing ? "\n" : ""}${line}\n`);
-      isFailing = false;
+      file?.append(line);
     } catch (thrown) {
       if (!hasWarned) warn(`cannot write the event log ${path}, so it will lack events: ${String(thrown)}`);
-      isFailing = true;
       hasWarned = true;
     }
   };
   if (path !== undefined) {
     try {
-      file = openSync(path, "a");
+      file = new LineFile(path);
     } catch (cause) {
       throw new RuntimeError("invalid-argument", `cannot write the event log ${path}: ${String(cause)}`, {
         cause,
@@ -91,7 +86,7 @@ export function openEventLog(path: string | undefined, warn: (problem: string) =
     metrics: () => counts.metrics(),
     reload,
     close() {
-      if (file !== undefined) closeSync(file);
+      file?.close();
       file = undefined;
     },
   };

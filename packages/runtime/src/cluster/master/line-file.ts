@@ -1,0 +1,67 @@
+import { closeSync, fstatSync, openSync, readSync, statSync, writeFileSync } from "node:fs";
+
+const newline = 0x0a;
+
+/** A file to which lines are appended. Its methods throw the errors of the file system. */
+export class LineFile {
+  readonly #path: string;
+  #file: number;
+  /** True if the file may end with a part of a line, which a kill or a failed write has left. */
+  #mayBeTorn = true;
+
+  constructor(path: string) {
+    this.#path = path;
+    this.#file = openSync(path, "a");
+  }
+
+  /** Creates the file again if it was deleted or rotated. */
+  append(line: string): void {
+    try {
+      if (!this.#hasItsName()) this.#reopen();
+      writeFileSync(this.#file, `${this.#mayBeTorn && this.#isTorn() ? "\n" : ""}${line}\n`);
+      this.#mayBeTorn = false;
+    } catch (thrown) {
+      this.#mayBeTorn = true;
+      throw thrown;
+    }
+  }
+
+  /** Makes the next `append` check the end of the file, because another process may have written it. */
+  recheckEnd(): void {
+    this.#mayBeTorn = true;
+  }
+
+  close(): void {
+    closeSync(this.#file);
+  }
+
+  #hasItsName(): boolean {
+    const named = statSync(this.#path, { bigint: true, throwIfNoEntry: false });
+    const open = fstatSync(this.#file, { bigint: true });
+    return named?.ino === open.ino && named.dev === open.dev;
+  }
+
+  #reopen(): void {
+    const earlier = this.#file;
+    this.#file = openSync(this.#path, "a");
+    this.#mayBeTorn = true;
+    closeSync(earlier);
+  }
+
+  #isTorn(): boolean {
+    const { size } = fstatSync(this.#file);
+    if (size === 0) return false;
+    let reader: number | undefined;
+    try {
+      reader = openSync(this.#path, "r");
+      const last = Buffer.alloc(1);
+      readSync(reader, last, 0, 1, size - 1);
+      return last[0] !== newline;
+    } catch {
+      // The file may be write-only. An empty line does no harm.
+      return true;
+    } finally {
+      if (reader !== undefined) closeSync(reader);
+    }
+  }
+}
