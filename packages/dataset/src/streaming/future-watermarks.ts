@@ -19,19 +19,26 @@ function timeText(ms: number): string {
   return new Date(ms).toJSON() ?? `${ms} ms after 1970`;
 }
 
+/** Warnings with the same message are merged, so each one names its query. */
+function queryText({ name, checkpoint }: StreamOptions): string {
+  if (name !== undefined) return `the query ${name}`;
+  return checkpoint === undefined ? "the query" : `the query with the checkpoint ${checkpoint}`;
+}
+
 /** Warns if a watermark is far ahead of the clock. Returns true if it has warned. */
-export function warnOfFuture(watermarks: Watermarks, nowMs: number): boolean {
+export function warnOfFuture(watermarks: Watermarks, nowMs: number, options: StreamOptions): boolean {
   const latestMs = latestOf(watermarks);
   if (latestMs <= nowMs + aheadMsMax) return false;
   warnOnce(
     "TUTTI_STREAM_GAP",
-    `an event moves the watermark to ${timeText(latestMs)}, far ahead of the clock, so the query drops current rows as late; start it with eventTimeAheadMsMax in writeTo, such as 60_000, which also repairs its checkpoint`,
+    `an event moves the watermark to ${timeText(latestMs)}, far ahead of the clock, so ${queryText(options)} drops current rows as late; start it with eventTimeAheadMsMax in writeTo, such as 60_000, which also repairs its checkpoint`,
   );
   return true;
 }
 
 /** Returns the time above which the next batch discards stored watermarks, and warns of that. undefined: all of them stay. */
-export function resetLimitOf(log: BatchLog, { eventTimeAheadMsMax = Infinity }: StreamOptions): number | undefined {
+export function resetLimitOf(log: BatchLog, options: StreamOptions): number | undefined {
+  const { eventTimeAheadMsMax = Infinity } = options;
   const closedMs = log.started(log.finished)?.watermarkMs ?? -Infinity;
   // The program has closed all windows on purpose.
   if (log.end === undefined || closedMs === endOfTimeMs) return undefined;
@@ -41,7 +48,7 @@ export function resetLimitOf(log: BatchLog, { eventTimeAheadMsMax = Infinity }: 
   // This warning must not fail the query, because the program has asked for the repair.
   warnLate(
     "TUTTI_STREAM_GAP",
-    `the query discards its stored watermark ${timeText(latestMs)}, which is beyond eventTimeAheadMsMax; rows that were dropped as late stay lost, and closed windows and duplicates can appear again, with only the rows that arrive from now on`,
+    `${queryText(options)} discards its stored watermark ${timeText(latestMs)}, which is beyond eventTimeAheadMsMax; rows that were dropped as late stay lost, and closed windows and duplicates can appear again, with only the rows that arrive from now on`,
   );
   return limitMs;
 }

@@ -175,7 +175,8 @@ export class BatchRunner {
     const { output, changes } = await this.#computeRows(planned);
     const { counts, lateRows, wakeAtMs, seen } = await this.#measure(planned, [...news.values()], start);
     const watermarks = nextWatermarks(seen, previousEnd);
-    if (this.#warnsOfFuture && warnOfFuture(watermarks, start.timestampMs)) this.#warnsOfFuture = false;
+    if (this.#warnsOfFuture && warnOfFuture(watermarks, start.timestampMs, this.#parts.options))
+      this.#warnsOfFuture = false;
     for (const signal of [stop.signal, failedByWarning]) signal.throwIfAborted();
     const writing = write(sink, output).then(() => {
       enter("committing");
