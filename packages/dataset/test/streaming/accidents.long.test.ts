@@ -2,7 +2,7 @@
 import { cp, rm } from "node:fs/promises";
 import { openTopics } from "@tutti/topics";
 import { beforeEach, describe, expect, onTestFinished, test } from "vitest";
-import { collectSet, count, max, struct, t, timeWindow, type TableSink } from "../../src/index.ts";
+import { avg, collectSet, count, max, struct, sum, t, timeWindow, type TableSink } from "../../src/index.ts";
 import { kafkaSink, kafkaSource, readKafka } from "../../src/kafka/index.ts";
 import { stream, type StreamOptions } from "../../src/streaming/index.ts";
 import { openWithFolder } from "../open-with-folder.ts";
@@ -97,6 +97,12 @@ describe("an event from the future", () => {
     expect(warnings).toEqual([]);
   });
 
+  test("causes a warning for each query that gets it, which names the checkpoint", async () => {
+    for (const run of [await releases(), await releases()]) await run([{ at: "2188-01-01T00:00:00Z" }], windows(tutti));
+    const named = expect.stringMatching(/the query with the checkpoint .*case-/);
+    expect(warnings).toEqual([named, named]);
+  });
+
   test("is undone by a start with eventTimeAheadMsMax, also under failOnWarnings", async () => {
     const run = await releases();
     expect(await run([minute(0), future], windows(tutti))).toMatchObject([{ n: 1n }]);
@@ -138,6 +144,42 @@ describe("a checkpoint with wider types", () => {
     expect(await run([{ k: 0, v: 5 }], totals(t.long), update)).toEqual([{ k: 0n, top: 5n, kinds: [5n] }]);
     for (const type of [t.int, t.double])
       await expect(run([], totals(type), update)).rejects.toThrow("is stored as long");
+  });
+
+  const sums = (type: Loose, aggregates: readonly (typeof sum | typeof avg)[]) => (input: string) =>
+    stream(tutti)
+      .schema(struct({ k: t.int, v: type }))
+      .json(input)
+      .groupBy("k")
+      .agg((c: Loose) => Object.fromEntries(aggregates.map((one: Loose, index) => [`a${index}`, one(c.v)])));
+  const numbers = (rows: readonly Loose[]) => rows.flatMap((row) => Object.values(row).slice(1).map(Number));
+  const updating = { mode: "update" } as const;
+
+  test.each([
+    ["decimals with more places", t.decimal(5, 2), t.decimal(12, 4), 1, [sum, avg], [5.25, 2.625]],
+    ["integers as decimals", t.int, t.decimal(12, 2), 300, [sum], [5.25]],
+    ["integers as doubles", t.int, t.double, 1, [sum, avg], [5.25, 2.625]],
+  ])("continues sums of %s", async (_, before, after, length, aggregates, expected) => {
+    const run = await releases();
+    const groups = Array.from({ length }, (_unused, k) => ({ k, v: 5 }));
+    await run(groups, sums(before, aggregates), updating);
+    expect(numbers(await run([{ k: 0, v: 0.25 }], sums(after, aggregates), updating))).toEqual(expected);
+    await expect(run([], sums(before, aggregates), updating)).rejects.toThrow("is stored as");
+    expect(warnings).toEqual([]);
+  });
+
+  test("fails if a stored sum does not fit with more places, and leaves it as it is", async () => {
+    const run = await releases();
+    await run([{ k: 0, v: 1_000_000_000 }], sums(t.int, [sum]), updating);
+    await expect(run([{ k: 0, v: 2 }], sums(t.decimal(38, 30), [sum]), updating)).rejects.toThrow(/1000000000/);
+    expect(numbers(await run([], sums(t.int, [sum]), updating))).toEqual([1_000_000_002]);
+  });
+
+  test("continues if the sum and the average of a column change places, or if the first one is removed", async () => {
+    const run = await releases();
+    await run([{ k: 0, v: 1 }], sums(t.int, [sum, avg]), updating);
+    expect(numbers(await run([{ k: 0, v: 2 }], sums(t.int, [avg, sum]), updating))).toEqual([1.5, 3]);
+    expect(numbers(await run([{ k: 0, v: 3 }], sums(t.int, [sum]), updating))).toEqual([6]);
   });
 
   test("matches the fields of a state by name, and accepts only nullable new ones", async () => {

@@ -5,7 +5,7 @@ import { parseType } from "../../plan/parse/parse-type.ts";
 import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { mayHaveHadType, mayMeanSame, meaningsVersion } from "./earlier-meanings.ts";
 import { meaningsOf } from "./meanings.ts";
-import { canWiden } from "./widen-state.ts";
+import { canWiden, canWidenSum } from "./widen-state.ts";
 
 /** Describes a column of a state, so that a changed query can find it. */
 export interface StateColumn {
@@ -157,7 +157,9 @@ export function matchLayouts(
 function narrowerType(old: StoredLayout["columns"][number], wanted: DataType | undefined): DataType | undefined {
   if (wanted === undefined || old.type === typeText(wanted)) return undefined;
   const from = parseType(old.type);
-  return from && canWiden(from, wanted, old.exact === ownStateColumn.exact) ? from : undefined;
+  if (from === undefined) return undefined;
+  if (old.exact.startsWith("sum(") && canWidenSum(from, wanted)) return from;
+  return canWiden(from, wanted, old.exact === ownStateColumn.exact) ? from : undefined;
 }
 
 /** Returns the stored type of a computed column if it must be converted, and can be. */
@@ -171,15 +173,26 @@ function earlierType(
   return from && to && mayHaveHadType(from, to) ? from : undefined;
 }
 
+/** True if the columns with a description were at most reordered or removed. After a change of a type, only their order tells them apart. */
+function keepsTypes(stored: StoredLayout, wanted: StoredLayout, exact: string): boolean {
+  const countIn = ({ columns }: StoredLayout, type: string): number =>
+    columns.filter((one) => one.exact === exact && one.type === type).length;
+  return wanted.columns.every((one) => one.exact !== exact || countIn(wanted, one.type) <= countIn(stored, one.type));
+}
+
 function positionsIn(stored: StoredLayout, wanted: StoredLayout): readonly (number | undefined)[] {
   const taken = new Set<number>();
-  const take = (test: (one: StateColumn) => boolean): number | undefined => {
+  const take = (test: (one: StoredLayout["columns"][number]) => boolean): number | undefined => {
     const index = stored.columns.findIndex((one, position) => !taken.has(position) && test(one));
     taken.add(index);
     return index === -1 ? undefined : index;
   };
+  // The sums behind `sum` and `avg` of integers differ only in their types.
+  const typed = wanted.columns.map(({ exact, type }) =>
+    keepsTypes(stored, wanted, exact) ? take((one) => one.exact === exact && one.type === type) : undefined,
+  );
   // Both sides of a join with a static frame can have a column with the same description, so each one is taken once.
-  const exact = wanted.columns.map((column) => take((one) => one.exact === column.exact));
+  const exact = wanted.columns.map((column, index) => typed[index] ?? take((one) => one.exact === column.exact));
   const outlined = wanted.columns.map(
     ({ outline }, index) => exact[index] ?? take((one) => outline !== undefined && one.outline === outline),
   );

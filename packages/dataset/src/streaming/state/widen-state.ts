@@ -22,7 +22,16 @@ export function canWiden(from: DataType, to: DataType, mayAddFields: boolean): b
   );
 }
 
-/** Casts a stored value to a type for which `canWiden` is true. Unlike a cast, it matches fields by name. */
+/**
+ * True if a stored sum can continue with the type of a wider summand. Exact sums always have the largest precision, so more places
+ * leave fewer digits; the cast fails if a sum needs them. A sum of integers is rounded to a double only above 2^53, as new sums are.
+ */
+export function canWidenSum(from: DataType, to: DataType): boolean {
+  if (from.kind !== "decimal") return false;
+  return to.kind === "decimal" ? to.scale > from.scale : to.kind === "double" && from.scale === 0;
+}
+
+/** Casts a stored value to a type for which `canWiden` or `canWidenSum` is true. Unlike a cast, it matches fields by name. */
 export function widened(value: Resolved, to: DataType, depth: number = 0): Resolved {
   if (!isNested(to) || value.type.kind !== to.kind || isSameType(value.type, to)) return castTo(value, to);
   const each = (array: Resolved, type: DataType): Resolved =>
