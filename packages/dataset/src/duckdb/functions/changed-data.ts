@@ -2,8 +2,13 @@ import { currentWarningSink, warnOnce, withWarningSink } from "@tutti/stdx";
 import type { JsFunction } from "../../frame/session/js-functions.ts";
 import { booleanType, stringType } from "../../plan/data-type.ts";
 
-/** The name under which statements call {@link changedDataFunction}. */
 export const changedDataId = "tutti:changed-data";
+
+/**
+ * The start of a call of {@link changedDataFunction} in a statement. A connection replaces it before it runs the statement. Workers of
+ * releases up to 0.1.6 do not, so it must be valid as it is, with a result that is not NULL.
+ */
+export const changedDataCall: string = `/*${changedDataId}*/concat(`;
 
 /**
  * Returns a function for statements that takes a condition and a message, and returns true. If the condition holds, the current query

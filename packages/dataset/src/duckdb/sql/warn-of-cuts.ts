@@ -11,9 +11,9 @@ import {
   type DataType,
 } from "../../plan/data-type.ts";
 import { compileCast } from "../../plan/functions/compile-cast.ts";
-import { sqlName, sqlText, sqlType } from "../../plan/functions/sql-type.ts";
+import { sqlText, sqlType } from "../../plan/functions/sql-type.ts";
 import { holdsAllValues } from "../../plan/lossless-cast.ts";
-import { changedDataId } from "../functions/changed-data.ts";
+import { changedDataCall } from "../functions/changed-data.ts";
 
 interface DeclaredCast {
   readonly from: DataType;
@@ -31,7 +31,7 @@ export function warnOfCuts(sql: string, { from, to, column }: DeclaredCast): str
   if (isCut === undefined) return sql;
   const message = `column ${JSON.stringify(column)} has a value of type ${typeText(from)} that is cut to its declared type ${typeText(to)}; declare it as ${typeText(from)}, and cast it if you accept that`;
   // The function gets the condition, too, because the engine may compute a call with constant arguments in advance.
-  return `(CASE WHEN ${isCut} THEN CASE WHEN ${sqlName(changedDataId)}(${isCut}, ${sqlText(message)}) THEN ${sql} END ELSE ${sql} END)`;
+  return `(CASE WHEN ${isCut} THEN CASE WHEN ${changedDataCall}${isCut}, ${sqlText(message)}) IS NOT NULL THEN ${sql} END ELSE ${sql} END)`;
 }
 
 /** The engine matches fields by name if they only have another order. */
