@@ -3,12 +3,14 @@
 //   --sample   compiles all programs, but runs only every tenth, and those of the last release that doctest does not run
 //   --only copies   compares only generated RDD pipelines with 0.1.3 and 0.1.4
 //   --only shuffles   compares only generated pipelines over pairs with 0.1.6
+//   --only clusters   runs only standing clusters whose members are partly of 0.1.6
 import { parseArgs } from "node:util";
 import { chooseNames, createTally } from "@tutti/testkit";
 import { checkPrograms } from "../../scripts/docs/check-programs.ts";
 import { documentPrograms, type DocumentProgram } from "../../scripts/docs/document-programs.ts";
 import { root } from "../../scripts/release/published-packages.mjs";
 import { checkCopies } from "./check-copies.ts";
+import { checkMixedClusters } from "./check-mixed-clusters.ts";
 import { checkShuffles } from "./check-shuffles.ts";
 import { createProject } from "./project.ts";
 import { releaseTree } from "./release-tree.ts";
@@ -34,9 +36,10 @@ const versions = Object.keys(releases);
 const ofDoctest = new Set(documentPrograms(root).map(({ code }) => code));
 const project = createProject(doctestPackages());
 const tally = createTally();
-const chosen = chooseNames([...versions, "copies", "shuffles"], values.only);
+const chosen = chooseNames([...versions, "copies", "shuffles", "clusters"], values.only);
 if (chosen.includes("copies") && !values.sample) await checkCopies(tally);
 if (chosen.includes("shuffles") && !values.sample) await checkShuffles(tally);
+if (chosen.includes("clusters") && !values.sample) await checkMixedClusters(tally);
 for (const release of chosen.filter((name) => name in releases)) {
   console.log(`── release ${release}`);
   const tree = releaseTree(release);
