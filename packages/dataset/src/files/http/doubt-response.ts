@@ -6,8 +6,12 @@ import type { FileReader } from "../file-access.ts";
 import { codingsOf } from "./content-coding.ts";
 
 /** Number of bytes in which the start of a page is looked for. */
-const headBytes = 1024;
-const pageStart = /^\s*(?:<\?xml[^>]*>\s*)?(?:<!--[^]*?-->\s*)?<(?:!doctype\s+html|html|head|body)[\s>]/i;
+const headBytes = 16 * 1024;
+const prolog = String.raw`\s*(?:<\?xml[^>]*>\s*)?(?:<!--(?:(?!-->)[^])*-->\s*)*`;
+/** Redirects and error messages often lack the tag `html`. */
+const firstTags = String.raw`!doctype\s+html|html|head|body|script|meta|title|style|iframe|form|div|h[1-3]|pre|p|br|b`;
+/** A separator after the tag shows a header of CSV, such as `<TITLE>,<DATE>`. */
+const pageStart = new RegExp(String.raw`^${prolog}<(?:${firstTags})(?:\s|/?>(?![,;|]))`, "i");
 
 function hasEnding(url: string, endings: RegExp): boolean {
   return endings.test(new URL(url).pathname);

@@ -377,6 +377,7 @@ test("a gzip member after zero bytes fails the read of a response, and zero byte
 });
 
 const page = Buffer.from("<!DOCTYPE html>\n<html>\n<p>Log in</p>\n</html>\n");
+const pageAfter = (start: string): Buffer => Buffer.concat([Buffer.from(`${start}\n`), page]);
 const html = { "content-type": "text/html" };
 
 /** Serves a content that only the end of the connection ends. */
@@ -389,6 +390,10 @@ test.each([
   ["has neither a size nor chunks", untilClose(Buffer.from("id\n1\n2\n")), "a response that broke off"],
   ["is a page without a size", chunked(page), "an HTML page"],
   ["is a page with a size", ranges(page, html), "an HTML page"],
+  ["is a script that redirects", ranges(pageAfter('<script>location = "/login"</script>'), html), "an HTML page"],
+  ["is a tag that redirects", chunked(pageAfter('<meta http-equiv="refresh" content="0">')), "an HTML page"],
+  ["is an error of PHP", chunked(pageAfter("<br />\n<b>Fatal error</b>")), "an HTML page"],
+  ["is a page after comments", ranges(pageAfter(`<!-- a -->\n<!-- ${"b".repeat(3000)} -->`), html), "an HTML page"],
 ])("a response that %s causes a warning in each query", async (_, handler, text) => {
   const url = `${await serve(handler)}/sales.csv?token=secret`;
   expect(await tutti.read.csv(url).count()).toBeGreaterThan(1);
@@ -408,6 +413,8 @@ test.each([
 test.each([
   ["a.csv", chunked(Buffer.from("id\n1\n"))],
   ["a.php", ranges(Buffer.from("id\n1\n"), html)],
+  ["prices.php", ranges(Buffer.from("<TITLE>,<DATE>\na,1\n"), html)],
+  ["a.xml", chunked(Buffer.from('<?xml version="1.0"?>\n<products>\n</products>\n'))],
   ["a.csv.gz", untilClose(gzipSync("id\n1\n"))],
   ["a.html", ranges(page, html)],
 ])("the complete response for %s causes no warning", async (name, handler) => {
