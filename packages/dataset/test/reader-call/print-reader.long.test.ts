@@ -88,6 +88,11 @@ test.each([
   expect(await printed("numbers.csv", text)).toContain(part);
 });
 
+test("the call does not read a fraction as a number with the thousands that the user has named", async () => {
+  const options = { decimal: ",", thousands: "." } as const;
+  expect(await printed("shares.csv", "share;p\n0.125;1.200,5\n1.250;2\n", options)).toContain("share: t.string");
+});
+
 test("skipLastRows is not advised for several files of which only some have totals", async () => {
   const glob = path.join(directory, "month-*.csv");
   await printed("month-1.csv", "k,n\na,2\nb,6\nc,4\nTotal,12\n");

@@ -19,6 +19,9 @@ export function readNumbers(columns: readonly Parted[], format: TextFormat, sour
     // No group of thousands starts with a zero, so `0.125` is a fraction.
     const isFraction = (text: string): boolean => /^\D*0\d*(\D)\d/.exec(text)?.[1] === own.thousands;
     if (own.thousands !== format.thousands && column.values.some(isFraction)) return undefined;
+    // If the user has named the separator, `001.250` is a padded integer. But `0.125` must not become 125.
+    const isBelowOne = (text: string): boolean => /^\D*0\D/.test(text) && isFraction(text);
+    if (column.type.kind === "string" && column.values.some(isBelowOne)) return undefined;
     if (column.isDeclared !== true) return numberTypeOf(column.values, own);
     return column.values.every(declaredTest(column.type, own)) ? column.type : undefined;
   };

@@ -26,6 +26,15 @@ test("no option is proposed that would lose the values of another column", async
   expect(await said("country;n\nDE;1\nNA;2\nFR;NA\nIT;9\n")).toMatch(/column "n".*mode: "permissive"/);
 });
 
+test("no type is proposed that would read a fraction as a number with thousands", async () => {
+  const said = async (values: string, options: object): Promise<string> =>
+    (await collectWarnings(() => csv(`v;k\n${values}`, options).collect())).warnings.join();
+  const german = { decimal: ",", thousands: "." };
+  expect(await said("0.125;a\n1.250;b\n", german)).toContain("to parse it, cast the column");
+  expect(await said("0,125;a\n1,250;b\n", { thousands: "," })).not.toContain("t.long");
+  expect(await said("001.125;a\n012.250;b\n", german)).toContain("t.long");
+});
+
 test.each(["csv", "json", "excel"] as const)("permissive warns if it erases most of a column of %s", async (format) => {
   const content = await csv("v\n31.01.2024\n15.02.2024\n", { inferSchema: false }).write.toBuffer(format);
   const options = { types: { v: t.plainDate.nullable() }, mode: "permissive" } as const;
