@@ -12,7 +12,7 @@ test.each<[string, string, Type<unknown>]>([
   ["19.99D", "19.999D", t.decimal(9, 2)],
   ["19.990", "19.999", t.decimal(9, 2)],
   ["'19.99'", "'19.999'", t.decimal(9, 2)],
-  ["cast(19.99 as decimal(38, 18))", "1.000000000000000001", t.double],
+  ["cast(19 as decimal(20, 0))", "cast(9007199254740993 as decimal(20, 0))", t.double],
   ["19.99D", "1e-20D", t.decimal(38, 18)],
   ["21.7D", "21.700000001D", t.float],
   ["9007199254740992L", "9007199254740993L", t.double],
@@ -29,6 +29,13 @@ test.each<[string, string, Type<unknown>]>([
       .collect();
   expect(await read(whole)).toHaveLength(2);
   await expect(read(cut)).rejects.toMatchObject({ warningCode: "TUTTI_CHANGED_DATA" });
+});
+
+test("a quotient of decimals can be declared as a double without a warning", async () => {
+  const rows = strict.sparkSql("select cast(id + 10 as decimal(38, 18)) / cast(3 as decimal(1, 0)) as x from range(1)");
+  expect(await rows.as(struct({ x: t.double.nullable() })).collect()).toEqual([
+    { x: expect.closeTo(10 / 3) as number },
+  ]);
 });
 
 test("a cut value keeps its result, and the warning names the column", async () => {

@@ -69,7 +69,8 @@ function cutCondition(sql: string, from: DataType, to: DataType): string | undef
 
 function mayCut(from: DataType, to: DataType): boolean {
   if (from.kind === "timestamp" || from.kind === "timestampNtz") return to.kind === "date" || isIntegral(to);
-  if (from.kind === "decimal" && to.kind === "double") return from.precision > doubleDigits;
+  // A program that declares a fraction as a double asks for the nearest one. Long integers may be ids.
+  if (from.kind === "decimal" && to.kind === "double") return from.scale === 0 && from.precision > doubleDigits;
   // A cast between integers fails if the value does not fit.
   if (isIntegral(from) && (isIntegral(to) || to.kind === "decimal")) return false;
   return isNumeric(from) && (isNumeric(to) || to.kind === "boolean") && !holdsAllValues(from, to);
