@@ -6,7 +6,7 @@ import { createWorkerHandle, type PoolWorker } from "../../src/cluster/master/wo
 
 /** Creates a channel that is not connected. */
 function deadEnd(): Channel {
-  return { link: { destroy: () => undefined }, send: () => undefined } as unknown as Channel;
+  return { link: { peer: {}, destroy: () => undefined }, send: () => undefined } as unknown as Channel;
 }
 
 const done = (id: string): TaskDone => ({ kind: "done", id, slices: [], rowCount: 0, notes: [], fetchedBytes: 0 });
