@@ -65,6 +65,8 @@ export interface MemberOptions {
   readonly web?: boolean;
   /** Working directory of members, where they find their packages. Default: an empty folder. */
   readonly cwd?: string;
+  /** Further flags of Node.js for the members. */
+  readonly nodeFlags?: readonly string[];
 }
 
 export async function startMembers(options: MemberOptions = {}): Promise<MemberCluster> {
@@ -93,7 +95,7 @@ export async function startMembers(options: MemberOptions = {}): Promise<MemberC
   };
 
   const start = (role: "server" | "master" | "worker", own: object, proxy?: LossyProxy): Member => {
-    const args = ["--conditions=@tutti/source", program, role, JSON.stringify(own)];
+    const args = ["--conditions=@tutti/source", ...(options.nodeFlags ?? []), program, role, JSON.stringify(own)];
     const child = spawn(process.execPath, args, { stdio: ["ignore", "pipe", "inherit"], cwd: cwd ?? directory });
     children.push(child);
     const lines: string[] = [];

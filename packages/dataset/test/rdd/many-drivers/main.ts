@@ -42,11 +42,11 @@ function residentMiBOf({ process: { pid } }: Member): number {
 
 const medianOf = (samples: readonly number[]): number => samples.toSorted((a, b) => a - b)[samples.length >> 1] ?? 0;
 
-// V8 grows and shrinks the young generation of each thread by over 100 MB, which would hide a leak.
-process.env["NODE_OPTIONS"] = `${process.env["NODE_OPTIONS"] ?? ""} --max-semi-space-size=2`;
+/** With its defaults, V8 grows and shrinks each heap by over 100 MB as the load changes, which would hide a leak. */
+const nodeFlags = ["--max-semi-space-size=2", "--heap-growing-percent=10"];
 
 const tally = createTally();
-const cluster = await startMembers({ masterCount: 1, workerCount: 2, sessionTimeoutMs, cwd: packageFolder });
+const cluster = await startMembers({ masterCount: 1, workerCount: 2, sessionTimeoutMs, cwd: packageFolder, nodeFlags });
 const members = [...cluster.masters, ...cluster.workers].map((member, index) => ({
   name: index === 0 ? "the master" : `worker ${index}`,
   member,
