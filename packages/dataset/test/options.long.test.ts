@@ -23,7 +23,7 @@ import { Job, mapReduce } from "../src/mapreduce/index.ts";
 import * as ml from "../src/ml/index.ts";
 import { connectSpark } from "../src/spark/index.ts";
 import { memorySink, stream, streamRows } from "../src/streaming/index.ts";
-import { storage } from "../src/tables/index.ts";
+import { removeIfEmpty, storage } from "../src/tables/index.ts";
 import { znodeSink, znodeSource } from "../src/znodes/index.ts";
 import { openWithFolder } from "./open-with-folder.ts";
 import { playServer } from "./spark/played-server.ts";
@@ -298,6 +298,7 @@ function otherCalls(): Calls {
     "Storage.makeDirectory": (unknown) => storage.makeDirectory(directory, unknown),
     "Storage.read": (unknown) => storage.read(import.meta.filename, unknown),
     "Storage.remove": (unknown) => storage.remove(path.join(directory, "created"), unknown),
+    removeIfEmpty: (unknown) => removeIfEmpty(path.join(directory, "created"), unknown),
     "Storage.stat": (unknown) => storage.stat(directory, unknown),
     ...methodsOf("FrameSource", () => tutti, { runSqlScript: [""] }),
     ...methodsOf("Spark", () => spark, {

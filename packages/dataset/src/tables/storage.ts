@@ -151,5 +151,8 @@ export const storage: Storage = {
 
 /** Removes a directory if it is empty. Does nothing in a store that cannot do that in one step. @internal */
 export function removeIfEmpty(directory: string, options?: StorageOptions): Promise<void> {
-  return at({ caller: "remove", name: directory, options }, async (place) => await place.files.prune?.(place.path));
+  return at(
+    { caller: "removeIfEmpty", name: directory, options },
+    async ({ files, path }) => await files.prune?.(path),
+  );
 }
