@@ -20,10 +20,7 @@ export interface TopicLook {
   readonly skipsDeleted: boolean;
 }
 
-/**
- * Returns the new records of a topic. New topics and restored partitions are read from their first record. A new partition of a known
- * topic is read from offset 0, so that the reader reports the records that retention has deleted.
- */
+/** Returns the new records of a topic. Partitions and topics that are created later, and restored ones, are read from their first record. */
 export async function newRanges(
   topic: string,
   known: TopicPosition,
@@ -44,12 +41,16 @@ export async function newRanges(
     recreated === undefined
       ? known.offsets.map((offset, partition) => (restored.includes(partition) ? undefined : offset))
       : [];
-  const firsts =
-    (read.length > 0 || ends.length === 0) && restored.length === 0 ? [] : await reader.offsets(topic, "earliest");
+  const firsts = read.length >= ends.length && restored.length === 0 ? [] : await reader.offsets(topic, "earliest");
   // A broker that lags behind does not name new partitions. The query must not forget them.
   return Array.from({ length: Math.max(ends.length, read.length) }, (_, partition) => {
+    const from = read[partition] ?? firsts[partition] ?? 0;
     const isAdded = read.length > 0 && partition >= read.length;
-    const from = isAdded ? 0 : (read[partition] ?? firsts[partition] ?? 0);
+    if (isAdded && from > 0)
+      warnOnce(
+        "TUTTI_STREAM_GAP",
+        `offsets 0 to ${from - 1} of topic ${topic} were deleted from the new partition ${partition} before they were read`,
+      );
     return { topic, partition, from, to: Math.max(from, ends[partition] ?? from) };
   });
 }

@@ -1,5 +1,5 @@
 import { isUtf8 } from "node:buffer";
-import { warnLate, warnOnce } from "@tutti/stdx";
+import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import { struct, t, type Struct } from "../frame/columns/schema.ts";
 import type { BadRecord, SourceBatch } from "../frame/streams/stream-source.ts";
@@ -40,14 +40,9 @@ export class BadRecords implements Pick<SourceBatch, "skipsBadRecords" | "reject
       );
       return;
     }
-    const bytes = typeof content === "string" ? Buffer.from(content) : content;
-    const text = content === null || typeof content === "string" ? content : new TextDecoder().decode(content);
-    this.deadLetters.push({
-      place: withoutZeroBytes(place),
-      error: withoutZeroBytes(error.message),
-      record: text && withoutZeroBytes(text),
-      bytes: bytes !== null && (!isUtf8(bytes) || bytes.includes(0)) ? bytes : null,
-    });
+    const isBytes = content !== null && typeof content !== "string";
+    const record = isBytes ? new TextDecoder().decode(content) : content;
+    this.deadLetters.push({ place, error: error.message, record, bytes: isBytes && !isUtf8(content) ? content : null });
   };
 
   readonly tolerates = (record: BadRecord): boolean => {
@@ -66,15 +61,22 @@ export class BadRecords implements Pick<SourceBatch, "skipsBadRecords" | "reject
   };
 }
 
-/** The strings of PostgreSQL cannot contain them. */
-function withoutZeroBytes(text: string): string {
-  return text.replaceAll("\0", "\uFFFD");
+function hasZeroBytes({ place, error, record }: DeadLetterShape): boolean {
+  return [place, error, record].some((text) => text?.includes("\0"));
 }
 
-/** At this length, a letter fits into the default limits of topics, znodes and databases, even as escaped JSON. */
-const cutLength = 10_000;
+/** Replaces the zero bytes in the strings of a dead letter. `bytes` keeps the exact record. */
+function withoutZeroBytes({ place, error, record, bytes }: DeadLetterShape): DeadLetterShape {
+  const replace = (text: string): string => text.replaceAll("\0", "\uFFFD");
+  return {
+    place: replace(place),
+    error: replace(error),
+    record: record && replace(record),
+    bytes: bytes ?? (record?.includes("\0") === true ? Buffer.from(record) : null),
+  };
+}
 
-/** Writes dead letters. If their target rejects them, it gets the start of the long ones, so that the stream can continue. */
+/** Writes dead letters. If their target rejects them, it gets them again without zero bytes, which PostgreSQL's strings cannot contain. */
 export async function writeDeadLetters(
   letters: readonly DeadLetterShape[],
   write: (letters: readonly DeadLetterShape[]) => Promise<void>,
@@ -82,23 +84,9 @@ export async function writeDeadLetters(
   try {
     await write(letters);
   } catch (thrown) {
-    const isLong = ({ error, record, bytes }: DeadLetterShape): boolean =>
-      [error, record, bytes].some((part) => (part?.length ?? 0) > cutLength);
-    const long = letters.find(isLong);
-    const isRejected = thrown instanceof DatasetError && ["write-failed", "invalid-value"].includes(thrown.code);
-    if (long === undefined || !isRejected) throw thrown;
-    await write(
-      letters.map(({ place, error, record, bytes }) => ({
-        place,
-        error: error.slice(0, cutLength).toWellFormed(),
-        record: record?.slice(0, cutLength).toWellFormed() ?? null,
-        bytes: bytes?.subarray(0, cutLength) ?? null,
-      })),
-    );
-    warnLate(
-      "TUTTI_CHANGED_DATA",
-      `the dead letter of ${long.place} has only the first ${cutLength} characters of its record, because its target has rejected the whole: ${thrown.plainMessage}`,
-    );
+    const isRejected = thrown instanceof DatasetError && thrown.code === "invalid-value";
+    if (!isRejected || !letters.some(hasZeroBytes)) throw thrown;
+    await write(letters.map(withoutZeroBytes));
   }
 }
 

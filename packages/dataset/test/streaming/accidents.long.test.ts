@@ -2,8 +2,19 @@
 import { cp, rm } from "node:fs/promises";
 import { openTopics } from "@tutti/topics";
 import { beforeEach, describe, expect, onTestFinished, test } from "vitest";
-import { avg, collectSet, count, max, struct, sum, t, timeWindow, type TableSink } from "../../src/index.ts";
-import { kafkaSink, kafkaSource, readKafka } from "../../src/kafka/index.ts";
+import {
+  avg,
+  collectSet,
+  count,
+  DatasetError,
+  max,
+  struct,
+  sum,
+  t,
+  timeWindow,
+  type TableSink,
+} from "../../src/index.ts";
+import { kafkaSink, kafkaSource } from "../../src/kafka/index.ts";
 import { stream, type StreamOptions } from "../../src/streaming/index.ts";
 import { openWithFolder } from "../open-with-folder.ts";
 import { deliver, newFolder, runOnce, type Loose } from "./streams.ts";
@@ -13,6 +24,7 @@ const ignore = (): void => undefined;
 const logger = { debug: ignore, info: ignore, warn: (message: string) => void warnings.push(message), error: ignore };
 const { tutti, directory } = await openWithFolder({ logger });
 const { tutti: strict } = await openWithFolder({ logger, failOnWarnings: ["TUTTI_STREAM_GAP", "TUTTI_DROPPED_DATA"] });
+const { tutti: keepsData } = await openWithFolder({ logger, failOnWarnings: ["TUTTI_DROPPED_DATA"] });
 beforeEach(() => void (warnings.length = 0));
 
 const Id = struct({ id: t.int });
@@ -76,6 +88,30 @@ describe("an output that goes back under a running stream", () => {
       .poll(async () => await add(2).then(() => warnings.join()))
       .toMatch(/TUTTI_STREAM_GAP.*topic out lacks/);
   });
+});
+
+test("a start on an older output reports dropped data, also if an aggregation can write its state again", async () => {
+  const folder = await newFolder(directory);
+  const batches: number[] = [];
+  const sink: TableSink = {
+    name: "own",
+    isUpsert: true,
+    lastBatch: () => batches.at(-1),
+    begin: (job) => void batches.push(job.stream?.batch ?? NaN),
+  };
+  const run = async (context: typeof tutti): Promise<void> => {
+    const totals = stream(context).schema(Id).json(`${folder}/in`).groupBy("id").count();
+    const options = { checkpoint: `${folder}/checkpoint`, mode: "update", trigger: "available-now" } as const;
+    await (
+      await totals.writeTo(sink, options)
+    ).finished;
+  };
+  await deliver(`${folder}/in/1.json`, [{ id: 1 }]);
+  await run(keepsData);
+  batches.pop();
+  await expect(run(keepsData)).rejects.toMatchObject({ warningCode: "TUTTI_DROPPED_DATA" });
+  await run(tutti);
+  expect(batches).toEqual([1]);
 });
 
 describe("an event from the future", () => {
@@ -234,32 +270,57 @@ describe("topics", () => {
   test("records that retention has deleted from a new partition are reported", async () => {
     await using servers = await openTopics({ cleanEveryMs: 10 });
     const run = await releases();
-    const read = () => run([], () => stream(tutti).from(kafkaSource({ servers, topic: "in" })));
+    const read = () => run([], () => stream(keepsData).from(kafkaSource({ servers, topic: "in" })));
     await servers.openTopic("in");
     await read();
     await servers.alterTopic("in", { partitions: 2, settings: { "retention.ms": 1 } });
     const topic = await servers.openTopic("in");
     await topic.send({ partition: 1, value: "lost" });
     await expect.poll(() => topic.offsets()[1]?.start).toBe(1n);
-    await expect(read()).rejects.toThrow("offsets 0 to 0 of topic in, partition 1, were deleted");
+    await servers.alterTopic("in", { settings: { "retention.ms": -1 } });
+    await topic.send({ partition: 1, value: "kept" });
+    expect(await read()).toMatchObject([{ value: "kept" }]);
+    expect(warnings).toEqual([expect.stringMatching(/TUTTI_STREAM_GAP.*offsets 0 to 0 .* new partition 1/)]);
   });
 
-  test("a dead letter has no zero byte in its strings, and is cut if its topic rejects it", async () => {
+  test("a pattern skips a deleted topic of an interrupted batch, and reports a gap", async () => {
     await using servers = await openTopics();
-    await servers.openTopic("dead");
-    const topic = await servers.openTopic("in");
-    const run = await releases();
-    const rows = () => stream(tutti).from(kafkaSource({ servers, topic: "in", start: "earliest", value: Id }));
-    for (const value of ["\0a", "\0".repeat(900_000)]) {
-      await topic.send({ value });
-      await run([], rows, { badRecords: { deadLetters: kafkaSink({ servers, topic: "dead" }) } });
-    }
-    const letters = (await readKafka(tutti, { servers, topic: "dead" }).collect()).map(({ value }) => String(value));
-    expect(letters.map((letter): Loose => JSON.parse(letter))).toMatchObject([
-      { record: "\uFFFDa", bytes: "AGE=" },
-      { record: "\uFFFD".repeat(10_000) },
+    const options = { checkpoint: `${await newFolder(directory)}/checkpoint`, trigger: "available-now" } as const;
+    const rows = () =>
+      stream(keepsData).from(kafkaSource({ servers, topic: /^in/, start: "earliest", deletedRecords: "skip" }));
+    for (const name of ["in1", "in2"]) await (await servers.openTopic(name)).send({ value: name });
+    const crashing = await rows().writeTo(() => Promise.reject(new Error("crash")), options);
+    await expect(crashing.finished).rejects.toThrow("crash");
+    await servers.deleteTopic("in2");
+    expect((await runOnce(rows(), options)).rows).toMatchObject([{ value: "in1" }]);
+    expect(warnings.join()).toMatch(/TUTTI_STREAM_GAP[^,]*in2 was deleted before an interrupted batch/);
+  });
+});
+
+describe("a dead letter", () => {
+  /** Returns the dead letters of a record, as a target gets them that rejects some. */
+  async function deadLettersOf(value: string, isRejected: (record: string) => boolean): Promise<readonly Loose[]> {
+    await using servers = await openTopics();
+    await (await servers.openTopic("in")).send({ value });
+    const written: Loose[] = [];
+    const deadLetters = async (frame: Loose): Promise<void> => {
+      const letters: Loose[] = await frame.collect();
+      if (letters.some(({ record }) => isRejected(record))) throw new DatasetError("invalid-value", "rejected");
+      written.push(...letters.map(({ record, bytes }) => ({ record, bytes: bytes && [...bytes] })));
+    };
+    const rows = stream(tutti).from(kafkaSource({ servers, topic: "in", start: "earliest", value: Id }));
+    await runOnce(rows, { badRecords: { deadLetters } });
+    return written;
+  }
+
+  test("keeps its zero bytes, unless its target rejects them", async () => {
+    expect(await deadLettersOf("\0a", () => false)).toEqual([{ record: "\0a", bytes: null }]);
+    expect(await deadLettersOf("\0a", (record) => record.includes("\0"))).toEqual([
+      { record: "\uFFFDa", bytes: [0, 97] },
     ]);
-    expect(letters.join()).not.toContain("\\u0000");
-    expect(warnings).toEqual([expect.stringContaining("only the first 10000 characters")]);
+  });
+
+  test("is never cut, so a target that rejects its size fails the stream", async () => {
+    await expect(deadLettersOf("a".repeat(20_000), (record) => record.length > 15_000)).rejects.toThrow("rejected");
   });
 });

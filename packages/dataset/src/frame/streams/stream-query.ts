@@ -67,8 +67,8 @@ export interface StreamOptions {
    * Decides about records that are not valid rows: `fail` ends the query, `skip` counts them in the progress, and `deadLetters` also
    * writes them to a target. A query can continue its checkpoint with another policy. Default: `fail`.
    *
-   * In a dead letter's `record`, U+FFFD replaces invalid UTF-8 and zero bytes, and `bytes` then has the original. If the target rejects a
-   * long dead letter, it gets the first 10,000 characters, with a warning.
+   * In a dead letter's `record`, U+FFFD replaces invalid UTF-8, and also zero bytes if the target rejects them, as PostgreSQL does. `bytes`
+   * then has the original.
    */
   readonly badRecords?: "fail" | "skip" | { readonly deadLetters: StreamTarget<DeadLetterShape> };
   /**

@@ -58,6 +58,6 @@ export type DeadLetterShape = {
   readonly error: string;
   /** The record. NULL for a whole file that cannot be read. */
   readonly record: string | null;
-  /** The exact bytes, only if the record is not valid UTF-8. */
+  /** The exact bytes, only if the record is not valid UTF-8, or if the target rejects its zero bytes. */
   readonly bytes: Uint8Array | null;
 };

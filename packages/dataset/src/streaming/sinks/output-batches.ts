@@ -47,8 +47,8 @@ export class OutputBatches {
   #warn(loss: string, rewrite: Rewrite): void {
     const isRunning = this.#stored === undefined;
     const cause = isRunning ? ", so it was restored or replaced while the query ran" : "";
-    const isHarmless = rewrite === "each-batch" || (rewrite === "all-groups" && !isRunning);
-    const code = isHarmless ? "TUTTI_OPERATION" : isRunning ? "TUTTI_STREAM_GAP" : "TUTTI_DROPPED_DATA";
+    // The state has only the latest result of each group, so earlier updates stay lost.
+    const code = rewrite === "each-batch" ? "TUTTI_OPERATION" : isRunning ? "TUTTI_STREAM_GAP" : "TUTTI_DROPPED_DATA";
     warnOnce(code, `${loss}, which this stream has written${cause}; ${effects[rewrite]}`);
   }
 }
@@ -57,7 +57,7 @@ const remedy = `unless you have moved them, ${checkpointRemedy}`;
 
 const effects: Readonly<Record<Rewrite, string>> = {
   "each-batch": "the query writes its whole result again",
-  "all-groups": "the query writes its whole result again",
+  "all-groups": "the query writes its whole result again, unless failOnWarnings stops it",
   "open-groups": `the query writes its open windows again, but has forgotten the closed ones; ${remedy}`,
   nothing: remedy,
 };
