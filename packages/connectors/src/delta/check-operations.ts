@@ -119,6 +119,9 @@ export function checkProperties(configuration: Strings, options: QueryOptions): 
   checkConfiguration("setProperties", configuration);
 }
 
+/** Without `delta.`, programs may use these names for their own properties. */
+const freeKeys = /^(isolationLevel|dataSkipping|checkpoint\.)/;
+
 export function checkConfiguration(caller: string, configuration: Strings): void {
   if (typeof configuration !== "object" || configuration === null || Array.isArray(configuration))
     throw invalidArgument(`${caller}: the properties must be an object, got ${showValue(configuration)}`);
@@ -129,7 +132,8 @@ export function checkConfiguration(caller: string, configuration: Strings): void
   for (const [key, value] of Object.entries(configuration)) {
     if (value !== null && typeof value !== "string")
       throw invalidArgument(`${caller}: ${key} must be a string or null, got ${showValue(value)}`);
-    if (keys.includes(`delta.${key}`) || (/^delta\./i.test(key) && !keys.includes(key)))
+    const lacksPrefix = keys.includes(`delta.${key}`) && !freeKeys.test(key);
+    if (lacksPrefix || (/^delta\./i.test(key) && !keys.includes(key)))
       throw invalidArgument(`${caller}: a property of Delta must be one of ${keys.join(", ")}, got ${key}`);
   }
   for (const name of names) propertyOf({ configuration }, name);

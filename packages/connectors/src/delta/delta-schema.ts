@@ -84,6 +84,11 @@ export function storedNameOf({ name, metadata = {} }: DeltaField, mode: string):
   return { name: physical, fieldId: mode === "id" ? Number(id) : undefined };
 }
 
+/** Returns the name of a field in the data files of a table. */
+export function storedNameIn(metadata: Metadata, field: DeltaField): string {
+  return storedNameOf(field, mappingModeOf(metadata)).name;
+}
+
 /** Returns `storedAs` for scans, or for writes, whose files need ids in both modes of column mapping. */
 export function storedAsOf(
   metadata: Metadata,

@@ -3,7 +3,7 @@ import { microsOf } from "@tutti/dataset/tables";
 import { findByName } from "../shared/find-by-name.ts";
 import type { Metadata } from "./actions.ts";
 import { fieldsOf, partitionFieldsOf, type DeltaField } from "./delta-schema.ts";
-import { propertyOf } from "./table-properties.ts";
+import { validPropertyOf } from "./table-properties.ts";
 
 /** The statistics of a file. Numbers are strings, because a double cannot hold every long. */
 export interface FileStatistics {
@@ -45,9 +45,9 @@ export function indexedNamesOf(metadata: Metadata): readonly string[] {
   const partitions = partitionFieldsOf(metadata);
   const fields = fieldsOf(metadata).filter(({ name }) => findByName(partitions, name) === undefined);
   const plain = fields.flatMap(({ name, type }) => (typeof type === "string" ? [name] : []));
-  const listed = propertyOf(metadata, "dataSkippingStatsColumns");
+  const listed = validPropertyOf(metadata, "dataSkippingStatsColumns");
   if (listed !== undefined) return plain.filter((name) => listed.some(([first]) => first === name.toLowerCase()));
-  const count = propertyOf(metadata, "dataSkippingNumIndexedCols");
+  const count = validPropertyOf(metadata, "dataSkippingNumIndexedCols");
   if (count === undefined) return plain.slice(0, defaultIndexedCount);
   const leavesOf = ({ type }: DeltaField): readonly unknown[] =>
     typeof type !== "string" && type.type === "struct" ? type.fields.flatMap(leavesOf) : [type];

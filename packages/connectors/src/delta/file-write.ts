@@ -7,6 +7,7 @@ import {
   type Schema,
   type WrittenTableFile,
 } from "@tutti/dataset";
+import { warnOnce } from "@tutti/stdx";
 import { quoted } from "../shared/quoted.ts";
 import { findByName } from "../shared/find-by-name.ts";
 import type { AddFile, Metadata } from "./actions.ts";
@@ -28,16 +29,16 @@ export type FileLayout = Omit<FileWrite, "commit" | "abort"> & {
   readonly indexedNames: readonly string[];
 };
 
-/** Describes the data files of a table. Throws `unsupported-type` if they cannot store its columns. */
+/** Describes the data files of a table. Warns if they must have the type `void`. */
 export function layoutOf(metadata: Metadata, root: string): FileLayout {
   const schema = fieldsOf(metadata).map((field) => fieldOf(field, root));
   const partitionBy = partitionFieldsOf(metadata).map(({ name }) => name);
   const stored = schema.filter(({ name }) => !partitionBy.includes(name));
   const lost = stored.every(isVoid) ? stored[0] : stored.find(({ type }) => !canOmitVoid(type));
   if (lost !== undefined)
-    throw new DatasetError(
-      "unsupported-type",
-      `${root} cannot be written, because data files must omit the type void, without which they cannot store column ${JSON.stringify(lost.name)}; overwrite the table with overwriteSchema: true and another type`,
+    warnOnce(
+      "TUTTI_OPERATION",
+      `data files of ${root} cannot omit the type void in column ${JSON.stringify(lost.name)}, so queries of that column may fail on new files; overwrite the table with overwriteSchema: true and another type`,
     );
   return {
     directory: root,

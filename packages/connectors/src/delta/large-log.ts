@@ -2,7 +2,7 @@ import { storage } from "@tutti/dataset/tables";
 import { inParallel, warnOnce } from "@tutti/stdx";
 import { commitTimeMs, listLog, logPath, type TableAccess } from "./log-files.ts";
 import type { Snapshot } from "./snapshot.ts";
-import { cleansLog, logRetentionMsOf } from "./table-properties.ts";
+import { cleansLog, logRetentionMsOf, validPropertyOf } from "./table-properties.ts";
 
 /** An expired log is large if it exceeds the data by this factor, and has at least this size. */
 const large = { factor: 5, bytesMin: 64 * 1024 } as const;
@@ -15,9 +15,10 @@ export async function warnOfLargeLog(
   dataBytes: number,
   access: TableAccess,
 ): Promise<void> {
-  if (checkpoint.version === -1 || cleansLog(metadata)) return;
+  if (checkpoint.version === -1 || cleansLog(metadata, validPropertyOf)) return;
   const { names, checkpoints } = await listLog(access);
-  const kept = await lastExpired([...checkpoints.keys()], Date.now() - logRetentionMsOf(metadata), access);
+  const oldestMs = Date.now() - logRetentionMsOf(metadata, validPropertyOf);
+  const kept = await lastExpired([...checkpoints.keys()], oldestMs, access);
   const expired = names.filter((name) => /^\d{20}\./.test(name) && Number.parseInt(name, 10) < kept);
   // Commits and checkpoints differ much in size.
   const kinds = Map.groupBy(expired, (name) => name.includes(".checkpoint."));

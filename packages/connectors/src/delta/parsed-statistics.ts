@@ -4,15 +4,8 @@ import { sparkStringText, typeText } from "@tutti/dataset/tables";
 import { findByName } from "../shared/find-by-name.ts";
 import { quoted } from "../shared/quoted.ts";
 import type { Action, Metadata } from "./actions.ts";
-import {
-  dataTypeOf,
-  fieldsOf,
-  mappingModeOf,
-  partitionFieldsOf,
-  storedNameOf,
-  type DeltaField,
-} from "./delta-schema.ts";
-import { propertyOf } from "./table-properties.ts";
+import { dataTypeOf, fieldsOf, partitionFieldsOf, storedNameIn, type DeltaField } from "./delta-schema.ts";
+import { validPropertyOf } from "./table-properties.ts";
 
 /** Gives the files of a checkpoint that lack `stats` the JSON of their `stats_parsed`. `paths`: its Parquet files. */
 export async function withParsedStatistics(
@@ -39,25 +32,25 @@ export async function withParsedStatistics(
 /** True if the table wants its checkpoints to have `stats` alone. */
 export function hasPlainStatistics(metadata: Metadata): boolean {
   return (
-    propertyOf(metadata, "checkpoint.writeStatsAsJson") !== false &&
-    propertyOf(metadata, "checkpoint.writeStatsAsStruct") !== true
+    validPropertyOf(metadata, "checkpoint.writeStatsAsJson") !== false &&
+    validPropertyOf(metadata, "checkpoint.writeStatsAsStruct") !== true
   );
 }
 
 /** Gives the rows of a checkpoint the forms of statistics that the table asks for. `addNames`: the fields of its column `add`. */
 export function withWantedStatistics(rows: DataFrame, addNames: readonly string[], metadata: Metadata): DataFrame {
   if (hasPlainStatistics(metadata)) return rows;
-  const hasJson = propertyOf(metadata, "checkpoint.writeStatsAsJson") !== false;
+  const hasJson = validPropertyOf(metadata, "checkpoint.writeStatsAsJson") !== false;
   const items = [
     ...addNames.filter((name) => hasJson || name !== "stats").map((name) => `add.${name} as ${name}`),
-    ...(propertyOf(metadata, "checkpoint.writeStatsAsStruct") === true ? parsedItems(metadata) : []),
+    ...(validPropertyOf(metadata, "checkpoint.writeStatsAsStruct") === true ? parsedItems(metadata) : []),
   ];
   return rows.withColumn("add", expr(`if(add is null, null, struct(${items.join(", ")}))`));
 }
 
 /** Returns Spark SQL for the fields `stats_parsed` and `partitionValues_parsed`. */
 function parsedItems(metadata: Metadata): readonly string[] {
-  const nameOf = (field: DeltaField): string => storedNameOf(field, mappingModeOf(metadata)).name;
+  const nameOf = (field: DeltaField): string => storedNameIn(metadata, field);
   const partitions = partitionFieldsOf(metadata);
   const stored = fieldsOf(metadata).filter(({ name }) => findByName(partitions, name) === undefined);
   const structOf = (

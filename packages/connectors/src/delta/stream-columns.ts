@@ -1,14 +1,14 @@
 // A stream reads files that were written under earlier columns of their table.
 import { DatasetError, type DataType, type Field, type Schema } from "@tutti/dataset";
 import { holdsAllValues, typeText } from "@tutti/dataset/tables";
+import { warnOnce } from "@tutti/stdx";
 import { findByName } from "../shared/find-by-name.ts";
 import type { Metadata } from "./actions.ts";
 import {
   dataTypeOf,
   fieldsOf,
-  mappingModeOf,
   partitionFieldsOf,
-  storedNameOf,
+  storedNameIn,
   type DeltaField,
   type DeltaType,
 } from "./delta-schema.ts";
@@ -24,19 +24,20 @@ export interface SchemaHistory {
 /** Returns the name of a field in data files. */
 type StoredName = (field: DeltaField) => string;
 
-function storedNameIn(metadata: Metadata): StoredName {
-  return (field) => storedNameOf(field, mappingModeOf(metadata)).name.toLowerCase();
+function storedNamesOf(metadata: Metadata): StoredName {
+  return (field) => storedNameIn(metadata, field).toLowerCase();
 }
 
 /**
  * Returns metadata under which the files of a version keep their values in the columns that a stream declares. A column has its latest
- * form if that loses nothing. Otherwise it has its earlier one, if the stream declares that. Throws `schema-mismatch` if neither fits.
+ * form if that loses nothing. Otherwise it has its earlier one, if the stream declares that. If neither fits, it has the latest form,
+ * with a warning, because a dropped and an added column look like a rename. Throws if the latest version lacks the column.
  */
 export function metadataToRead(history: SchemaHistory, declared: Schema | undefined): Metadata {
   const { root, version, earlier, latest } = history;
   const before = fieldsOf(earlier);
   const now = fieldsOf(latest);
-  const names = { from: storedNameIn(earlier), to: storedNameIn(latest) };
+  const names = { from: storedNamesOf(earlier), to: storedNamesOf(latest) };
   const choose = ({ name, type }: Pick<Field, "name"> & Partial<Field>): DeltaField => {
     const old = findByName(before, name);
     const current = findByName(now, name);
@@ -52,10 +53,11 @@ export function metadataToRead(history: SchemaHistory, declared: Schema | undefi
         "unknown-column",
         `version ${version} of ${root} has no ${column}; declare the stream with columns of that version: ${listed}`,
       );
-    throw new DatasetError(
-      "schema-mismatch",
-      `${column} of ${root} has changed since version ${version}, which the stream has not read, so it would lose values; first run the stream with the columns of that version (${listed}) until it reaches the change, and then with the new ones`,
-    );
+    const change = `${column} of ${root} has changed since version ${version}, which the stream has not read`;
+    const remedy = `first run the stream with the columns of that version (${listed}) until it reaches the change, and then with the new ones`;
+    if (current === undefined) throw new DatasetError("schema-mismatch", `${change}; ${remedy}`);
+    warnOnce("TUTTI_STREAM_GAP", `${change}, so its rows may lose values; to keep them, ${remedy}`);
+    return current;
   };
   const fields = (declared ?? now.map(({ name }) => ({ name }))).map(choose);
   const partitions = new Set(partitionFieldsOf(earlier).map(names.from));

@@ -1,4 +1,5 @@
 import { DatasetError } from "@tutti/dataset";
+import { messageOf, warnOnce } from "@tutti/stdx";
 import type { Metadata } from "./actions.ts";
 
 interface Form<T> {
@@ -119,18 +120,31 @@ export function propertyOf<Name extends keyof Properties>(
   );
 }
 
+/** Like `propertyOf`, for uses that affect no rows. Another writer may have set an invalid value, which then counts as not set. */
+export function validPropertyOf<Name extends keyof Properties>(
+  metadata: Pick<Metadata, "configuration">,
+  name: Name,
+): Properties[Name] | undefined {
+  try {
+    return propertyOf(metadata, name);
+  } catch (thrown) {
+    warnOnce("TUTTI_OPERATION", `${messageOf(thrown)}, so it is ignored`);
+    return undefined;
+  }
+}
+
 /** Returns how long removed files stay available to readers of older versions. */
 export function fileRetentionMsOf(metadata: Metadata): number {
   return propertyOf(metadata, "deletedFileRetentionDuration") ?? 168 * hourMs;
 }
 
-export function logRetentionMsOf(metadata: Metadata): number {
-  return propertyOf(metadata, "logRetentionDuration") ?? 30 * 24 * hourMs;
+export function logRetentionMsOf(metadata: Metadata, read: typeof propertyOf = propertyOf): number {
+  return read(metadata, "logRetentionDuration") ?? 30 * 24 * hourMs;
 }
 
 /** True if writers remove the expired part of the log. Unlike in Spark, a table must ask for that, because programs may read old versions. */
-export function cleansLog(metadata: Metadata): boolean {
-  return propertyOf(metadata, "enableExpiredLogCleanup") ?? propertyOf(metadata, "logRetentionDuration") !== undefined;
+export function cleansLog(metadata: Metadata, read: typeof propertyOf = propertyOf): boolean {
+  return read(metadata, "enableExpiredLogCleanup") ?? read(metadata, "logRetentionDuration") !== undefined;
 }
 
 /** True if the table asks that all commits take effect in the order of the log. Other writers may know further levels. */

@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
 import { DatasetError, type OpenTable, type Schema, type TableStream } from "@tutti/dataset";
 import { storage } from "@tutti/dataset/tables";
+import { warnOnce } from "@tutti/stdx";
 import type { AddFile, Metadata } from "./actions.ts";
 import { commitOf, notATable, type DeltaLog } from "./delta-log.ts";
 import type { DeltaOptions } from "./delta-options.ts";
@@ -135,12 +136,7 @@ export class DeltaStream implements TableStream<DeltaOffset> {
       if (!forms.has(earlier))
         forms.set(earlier, metadataToRead({ root, version, earlier, latest: snapshot.metadata }, columns));
     }
-    const [metadata, ...others] = forms.values();
-    if (others.some((other) => !isDeepStrictEqual(other, metadata)))
-      throw new DatasetError(
-        "schema-mismatch",
-        `the columns or the partition columns of ${root} change within an interrupted batch; start with a new checkpoint and startingVersion: ${from.version}`,
-      );
+    const metadata = commonForm([...forms.values()], root, from.version);
     const files = parts.flat();
     const table = openFiles({
       root,
@@ -253,11 +249,31 @@ export class DeltaStream implements TableStream<DeltaOffset> {
       // A cleanup of the log may have removed the checkpoint before this version.
       for (let later = version + 1; later <= latest.version; later += 1) {
         const actions = await commitOf(latest, later, { root: this.#log.root, signal: undefined });
-        if (actions?.some(({ metaData }) => metaData) ?? true) throw thrown;
+        if (actions?.some(({ metaData }) => metaData) ?? true)
+          warnOnce(
+            "TUTTI_STREAM_GAP",
+            `the log of ${this.#log.root} lacks the columns of version ${version}, so the stream reads it with the latest ones; its rows lose values if a column was renamed or narrowed since`,
+          );
       }
       return latest.metadata;
     }
   }
+}
+
+/** Returns the metadata for all files of a batch that starts at `version`. undefined: it has no files. */
+function commonForm(forms: readonly Metadata[], root: string, version: number): Metadata | undefined {
+  const last = forms.at(-1);
+  if (forms.some(({ partitionColumns }) => !isDeepStrictEqual(partitionColumns, last?.partitionColumns)))
+    throw new DatasetError(
+      "schema-mismatch",
+      `the partition columns of ${root} change within an interrupted batch; start with a new checkpoint and startingVersion: ${version}`,
+    );
+  if (forms.some((form) => !isDeepStrictEqual(form, last)))
+    warnOnce(
+      "TUTTI_STREAM_GAP",
+      `the columns of ${root} change within an interrupted batch, so its earlier rows may lose values; to keep them, start with a new checkpoint and startingVersion: ${version}`,
+    );
+  return last;
 }
 
 /** Throws with the cause and the remedies if a file of a batch is missing. */

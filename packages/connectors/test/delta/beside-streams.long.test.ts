@@ -1,4 +1,4 @@
-import { cpSync, existsSync, globSync, readFileSync, rmSync, utimesSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, globSync, mkdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { col, createContext, struct, t, udf, type DatasetError, type Shape, type Struct } from "@tutti/dataset";
 import { memorySink, stream } from "@tutti/dataset/streaming";
@@ -53,19 +53,44 @@ describe("a stream on a table whose columns change", () => {
   test.each([
     ["is renamed", "20 as amount", { amount: t.int }, "1 as cents", { cents: t.int.nullable() }, "2:20"],
     ["is narrowed", "19.99D as amount", { amount: t.double }, "1 as amount", { amount: t.int }, "2:19.99"],
-  ])("fails if an unread column %s, and its remedy loses no row", async (_name, old, before, changed, after, row) => {
+  ])(
+    "reports a gap if an unread column %s; its remedy loses no row",
+    async (_name, old, before, changed, after, row) => {
+      await using context = createContext({ failOnWarnings: ["TUTTI_STREAM_GAP"] });
+      const { append, replace, read } = openTable();
+      const [first, second] = [before, after].map((fields) => struct({ id: t.int, ...fields }) as Struct<Shape>);
+      await append(`select 1 as id, ${old}`);
+      await read(first!);
+      await append(`select 2 as id, ${old}`);
+      await replace(`select 0 as id, ${changed}`);
+      await append(`select 3 as id, ${changed}`);
+      expect(await read(second!, { context })).toEqual([
+        expect.stringMatching(/^\[warning-as-error\].*column "(cents|amount)" .* since version 1.*first run/),
+      ]);
+      const rows = [...(await read(first!)), ...(await read(second!))];
+      expect(rows.filter((one) => !one.startsWith("[unknown-column]"))).toEqual([row, "3:1"]);
+    },
+  );
+
+  test("continues with a warning if a column is dropped and another one added", async () => {
     const { append, replace, read } = openTable();
-    const [first, second] = [before, after].map((fields) => struct({ id: t.int, ...fields }) as Struct<Shape>);
-    await append(`select 1 as id, ${old}`);
-    await read(first!);
-    await append(`select 2 as id, ${old}`);
-    await replace(`select 0 as id, ${changed}`);
-    await append(`select 3 as id, ${changed}`);
-    expect(await read(second!)).toEqual([
-      expect.stringMatching(/column "(cents|amount)" .* since version 1.*first run/),
-    ]);
-    const rows = [...(await read(first!)), ...(await read(second!))];
-    expect(rows.filter((one) => !one.startsWith("[unknown-column]"))).toEqual([row, "3:1"]);
+    await append("select 1 as id, 10 as amount");
+    await read(struct({ id: t.int }));
+    await append("select 2 as id, 20 as amount");
+    await replace("select 0 as id, 'a' as note");
+    expect(await read(struct({ id: t.int, note: t.string.nullable() }))).toEqual(["2:"]);
+    expect(warnings[0]).toMatch(/TUTTI_STREAM_GAP.*column "note"/);
+  });
+
+  test("continues with a warning if the log has lost the columns of an unread version", async () => {
+    const { table, root, append, read } = openTable({ initialProperties: { "delta.checkpointInterval": "2" } });
+    await append("select 1 as id");
+    await read(struct({ id: t.int }));
+    await append("select 2 as id");
+    await table.setProperties(tutti, { owner: "Ada" });
+    rmSync(commitPath(root, 0));
+    expect(await read(struct({ id: t.int }))).toEqual(["2"]);
+    expect(warnings).toEqual([expect.stringMatching(/TUTTI_STREAM_GAP.*lacks the columns of version 1/)]);
   });
 
   test("continues after added and widened columns, and after changes of other columns", async () => {
@@ -86,6 +111,54 @@ describe("a stream on a table whose columns change", () => {
     expect(await read(Amount, { context })).toEqual([expect.stringMatching(/^\[warning-as-error\].*"amount"/)]);
     expect(await read(Amount)).toEqual(["19"]);
     expect(warnings).toEqual([expect.stringContaining("TUTTI_CHANGED_DATA")]);
+  });
+});
+
+describe("a table of another writer", () => {
+  function createTable(type: unknown, configuration: Record<string, string> = {}) {
+    const opened = openTable();
+    const fields = Object.entries({ id: "integer", value: type }).map(([name, one]) => ({
+      name,
+      type: one,
+      nullable: true,
+    }));
+    const metaData = {
+      id: "other",
+      format: { provider: "parquet", options: {} },
+      schemaString: JSON.stringify({ type: "struct", fields }),
+      partitionColumns: [],
+      configuration,
+    };
+    const actions = [{ protocol: { minReaderVersion: 1, minWriterVersion: 2 } }, { metaData }];
+    mkdirSync(path.dirname(commitPath(opened.root, 0)), { recursive: true });
+    writeFileSync(commitPath(opened.root, 0), actions.map((action) => JSON.stringify(action)).join("\n"));
+    return opened;
+  }
+
+  test("accepts rows with an array of void", async () => {
+    const { table, append } = createTable({ type: "array", elementType: "void", containsNull: true });
+    await append("select 1 as id, array(null) as value");
+    expect(await tutti.read.from(table).select("id").collect()).toEqual([{ id: 1 }]);
+    expect(warnings[0]).toContain('cannot omit the type void in column "value"');
+  });
+
+  test("is written and vacuumed despite invalid properties that affect no rows", async () => {
+    const { root, table, append } = createTable("integer", {
+      "delta.checkpointInterval": "1",
+      "delta.dataSkippingNumIndexedCols": "all",
+      "delta.checkpoint.writeStatsAsStruct": "1",
+      "delta.logRetentionDuration": "interval 1 month",
+    });
+    await append("select 1 as value");
+    expect(globSync(`${root}/_delta_log/*.checkpoint.parquet`)).toHaveLength(1);
+    expect(await table.vacuum(tutti)).toEqual([]);
+    expect(warnings.join()).toMatch(/dataSkippingNumIndexedCols must be .* so it is ignored/);
+  });
+
+  test("accepts an own property with the name isolationLevel", async () => {
+    const { table } = createTable("integer");
+    await table.setProperties(tutti, { isolationLevel: "tenant" });
+    expect((await table.detail()).properties).toEqual({ isolationLevel: "tenant" });
   });
 });
 

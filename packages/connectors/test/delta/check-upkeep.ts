@@ -118,7 +118,7 @@ export async function checkUpkeep({ tutti, check, python, newPath }: DeltaTrial)
       [1, 1, 2, 3],
     );
   });
-  await check("data files omit void columns and fields, and a write is rejected if they cannot", async () => {
+  await check("data files omit void columns and fields", async () => {
     const path = newPath();
     await python("write_deltalake(path, pa.table({'id': [1], 'nothing': [None], 's': [{'a': 1, 'nothing': None}]}))", {
       path,
@@ -132,23 +132,6 @@ export async function checkUpkeep({ tutti, check, python, newPath }: DeltaTrial)
       [false],
     );
     deepStrictEqual(await python("result = sorted(query(path)['id'].to_pylist())"), [3, 11, 12]);
-    const type = { type: "array", elementType: "void", containsNull: true };
-    const metaData = {
-      id: "void",
-      format: { provider: "parquet", options: {} },
-      partitionColumns: [],
-      schemaString: JSON.stringify({
-        type: "struct",
-        fields: [
-          { name: "id", type: "long", nullable: true },
-          { name: "list", type, nullable: true },
-        ],
-      }),
-    };
-    writeFileSync(commitPath(path, (await deltaTable(path).history()).length), JSON.stringify({ metaData }));
-    await rejects(add(), /unsupported-type.*void.*"list"/);
-    const typed = tutti.sparkSql("select 1L as id, array(1) as list");
-    await typed.write.mode("overwrite").to(deltaTable(path, { overwriteSchema: true }));
   });
   await check("a partition with 50 small files is compacted if the table asks for it", async () => {
     const table = deltaTable(newPath());
