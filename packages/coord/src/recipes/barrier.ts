@@ -1,6 +1,7 @@
 import { checkOptions, kinds, raceAbort } from "@tutti/stdx";
 import type { CallOptions, Created, Session } from "../client/session.ts";
 import { newMark } from "../client/protected-create.ts";
+import { warnOfSession } from "../client/session-warnings.ts";
 import { CoordError } from "../coord-error.ts";
 import { childPath } from "../core/zookeeper-path.ts";
 import { abortOf, checkSession, withLimits } from "./recipe-options.ts";
@@ -169,7 +170,7 @@ interface Entering {
   readonly signal: AbortSignal;
 }
 
-/** Waits until enough members have entered. Throws if the own node is lost, because the others would wait for it in vain. */
+/** Waits until enough members have entered. Throws if the session is lost, because the others would wait for this member in vain. */
 async function waitForMembers(session: Session, path: string, { own, count, signal }: Entering): Promise<void> {
   const ready = childPath(path, readyName);
   for (;;) {
@@ -183,7 +184,11 @@ async function waitForMembers(session: Session, path: string, { own, count, sign
       const isLost = !isReady && (await session.exists(own.path, { watch: waiter.at(own.path), signal })) === undefined;
       if (session.id !== own.stat.ephemeralOwner) throw endError(session, "double barrier");
       if (isLost)
-        throw new CoordError("lease-lost", `double barrier ${path}: the member's node was deleted`, { path: own.path });
+        warnOfSession(
+          session,
+          "TUTTI_LONG_WAIT",
+          `double barrier ${path}: the node ${own.path} was deleted, so its member does not count, and waits for ${count} others`,
+        );
       if (isReady) return;
       await waiter.wait();
     } finally {

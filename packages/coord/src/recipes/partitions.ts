@@ -63,19 +63,25 @@ function shouldOwn(index: number, id: string, members: readonly string[]): boole
 
 const hashPrefix = "sha256:";
 
-/** Returns the data of a member's node: the hash of its list as JSON, in the given order. This is a stored format. */
 async function hashList(partitions: readonly string[]): Promise<string> {
   const digest = await crypto.subtle.digest("SHA-256", Buffer.from(JSON.stringify(partitions)));
-  return hashPrefix + Buffer.from(digest).toString("hex");
+  return Buffer.from(digest).toString("hex");
+}
+
+/** Returns the data of a member's node: the hashes of its list in the given order, and sorted. This is a stored format. */
+async function describeList(partitions: readonly string[]): Promise<string> {
+  return `${hashPrefix}${await hashList(partitions)}:${await hashList(partitions.toSorted())}`;
 }
 
 /**
- * Sorts the partitions if the members' lists differ. A member without a hash runs a release that never sorts, so then nobody may.
- * Equal lists keep their order, so that an upgrade moves no partition.
+ * Sorts the partitions if the members' lists differ only in their order. A member without hashes runs a release that never sorts, so
+ * then nobody may. Equal lists keep their order, so that an upgrade moves no partition. So do lists with different names, because their
+ * common start has owners only in the given order.
  */
 function inAgreedOrder(partitions: readonly string[], hashes: readonly string[]): readonly string[] {
-  const mustSort = hashes.every((hash) => hash.startsWith(hashPrefix)) && new Set(hashes).size > 1;
-  return mustSort ? partitions.toSorted() : partitions;
+  const haveSameNames =
+    hashes.every((hash) => hash.startsWith(hashPrefix)) && new Set(hashes.map((hash) => hash.split(":")[2])).size === 1;
+  return haveSameNames && new Set(hashes).size > 1 ? partitions.toSorted() : partitions;
 }
 
 /**
@@ -108,7 +114,7 @@ export async function joinPartitions(session: Session, path: string, given: Part
     throw new CoordError("invalid-options", "partition names must be unique", { path });
   }
   for (const name of partitions) checkNodeName(name, "partition");
-  const data = await hashList(partitions);
+  const data = await describeList(partitions);
   const group = await joinGroup(session, childPath(path, "members"), { id, data, ...claiming });
   const events = guardListeners(new EventEmitter<PartitionsEvents>(), eventNames);
   const owned = new Map<string, Lease>();

@@ -78,16 +78,20 @@ test("a waiter passes a barrier that is lowered and raised again, but not one wh
   expect(await waiting).toBe("ok");
 });
 
-describe("enter of a double barrier fails", () => {
-  test("if its node is deleted", async () => {
-    const session = await (await World.open()).session();
+describe("enter of a double barrier", () => {
+  test("passes with enough other members if its node is deleted", async () => {
+    const warnings: string[] = [];
+    const logger = { ...console, debug() {}, info() {}, warn: (line: string) => void warnings.push(line) };
+    const session = await (await World.open()).session({ logger });
+    const enter = (): Promise<void> => recipes.createDoubleBarrier(session, "/round", { count: 2 }).enter();
     await session.create("/round");
-    const entering = codeOf(recipes.createDoubleBarrier(session, "/round", { count: 2 }).enter());
+    const entering = enter();
     await session.delete(`/round/${(await session.children("/round"))[0]}`);
-    expect(await entering).toBe("lease-lost");
+    await expect.poll(() => warnings.join(), often).toMatch(/TUTTI_LONG_WAIT.*was deleted/);
+    await Promise.all([entering, enter(), enter()]);
   });
 
-  test("if its session is renewed before it waits", async () => {
+  test("fails if its session is renewed before it waits", async () => {
     const link = await openTappedLink(await World.open(), { renew: true });
     const { session, proxy } = link;
     link.onRequest = (request) => {

@@ -1,6 +1,5 @@
 import { waitFor } from "@tutti/testkit";
 import { expect, test } from "vitest";
-import { text } from "../../src/index.ts";
 import { joinGroup, joinPartitions, type Partitions } from "../../src/recipes/index.ts";
 import { atEnd, codeOf, World } from "./world.ts";
 
@@ -57,7 +56,7 @@ test("duplicate and invalid names of partitions are rejected", async () => {
   expect(await codeOf(joinPartitions(session, "/p", { id: "1", partitions: ["a/b"] }))).toBe("invalid-options");
 });
 
-test("members sort their lists only while all have published a hash, and the hashes differ", async () => {
+test("members sort their lists only while all have published a hash, and the orders differ", async () => {
   const session = await (await World.open()).session();
   const join = (id: string, list: readonly string[]): Promise<Partitions> =>
     joinPartitions(session, "/p", { id, partitions: list });
@@ -66,9 +65,6 @@ test("members sort their lists only while all have published a hash, and the has
   const ann = await join("ann", ["us", "eu"]);
   const bob = await join("bob", ["us", "eu"]);
   await expectOwned([ann, bob], ["us", "eu"]);
-  expect(await session.getAs("/p/members/ann", text)).toBe(
-    "sha256:41db69a0b55a44d6460291a30951744fe889a0e8cf28355d6902321af65308fe",
-  );
   const cay = await join("cay", ["eu", "us"]);
   await expectOwned([ann, bob, cay], ["eu", "us", ""]);
   // Members of 0.1.6 have empty data.
@@ -76,4 +72,14 @@ test("members sort their lists only while all have published a hash, and the has
   await expectOwned([ann, bob, cay], ["us", "eu", ""]);
   await Promise.all([old.close(), bob.close()]);
   await expectOwned([ann, cay], ["eu", "us"]);
+});
+
+test("the common start of two lists keeps its owners while a deploy adds a partition", async () => {
+  const session = await (await World.open()).session();
+  const members = [
+    await joinPartitions(session, "/p", { id: "ann", partitions: ["b", "c", "a"] }),
+    await joinPartitions(session, "/p", { id: "bob", partitions: ["b", "c"] }),
+  ];
+  const owned = (): readonly string[] => members.map((member) => [...member.owned().keys()].toSorted().join());
+  await expect.poll(owned, { interval: 2 }).toEqual(["a,b", "c"]);
 });
