@@ -58,6 +58,7 @@ export class TypedCompanion implements Machine, Companion {
   #ticksToSwitch = 0;
   #announcedDifference = false;
   #isTimeReported = false;
+  #hasBegunEmpty = false;
   /** The position of the members at the last tick. */
   #membersAt: Zxid | undefined;
 
@@ -98,7 +99,10 @@ export class TypedCompanion implements Machine, Companion {
   get versionInForce(): number | undefined {
     const { initialChecksum, facts } = this.machine;
     if (initialChecksum === null || facts.version === 1) return facts.version;
-    const { leader, applied, committed } = this.host.status();
+    const { id, leader, applied, committed } = this.host.status();
+    // A new only member has no calls to catch up with.
+    if (this.#hasBegunEmpty && [...membersOf(this.host.config())].every((member) => member === id))
+      return facts.version;
     if (leader === undefined || applied < committed) return undefined;
     return Math.min(...Array.from(this.codes.codes.values(), (code) => code?.version ?? 1));
   }
@@ -170,6 +174,7 @@ export class TypedCompanion implements Machine, Companion {
 
   attach(host: CompanionHost): void {
     this.#host = host;
+    this.#hasBegunEmpty = host.status().logged === 0n;
     // The program adds its listeners after the replica has opened.
     const warnings = this.#earlyWarnings.splice(0);
     if (warnings.length > 0) host.clock.soon(() => warnings.forEach(([code, message]) => host.warn(code, message)));

@@ -1,5 +1,13 @@
 import { expect, test } from "vitest";
-import { defineMachine, paxos, slotPaxos, zab } from "../../src/index.ts";
+import {
+  createMemoryDisk,
+  createMemoryNetwork,
+  defineMachine,
+  openTypedReplica,
+  paxos,
+  slotPaxos,
+  zab,
+} from "../../src/index.ts";
 import { Ensemble } from "./ensemble.ts";
 
 const first = defineMachine({ initial: { count: 0 }, commands: { next: (state) => (state.count += 1) } });
@@ -24,4 +32,11 @@ test.each(protocols)(
 test.each(protocols)("$name: a new ensemble reports its version before its first call", async (protocol) => {
   const members = await new Ensemble(3, { protocol }).deployAll(second);
   expect(members.map((member) => member.status().version)).toEqual([2, 2, 2]);
+});
+
+test.each(protocols)("$name: a new only member reports its version as soon as it is open", async (protocol) => {
+  const { transport } = createMemoryNetwork();
+  const storage = createMemoryDisk();
+  await using replica = await openTypedReplica({ id: 1, members: [1], machine: second, protocol, storage, transport });
+  expect(replica.status().version).toBe(2);
 });
