@@ -1,10 +1,9 @@
-import { warnOnce } from "@tutti/stdx";
 import { throwIfAborted } from "../../base/aborted.ts";
 import { createPacer } from "../../base/create-pacer.ts";
-import { hideSecrets } from "../../base/hide-secrets.ts";
 import { objectBuilder } from "../../base/object-builder.ts";
 import { distinctNames } from "../csv/sniff-csv.ts";
 import { findStringWarnings } from "../text/string-columns.ts";
+import { warnAt } from "../text/warn-at.ts";
 import { plainFormat } from "../../plan/codecs/text-format.ts";
 import {
   isMoment,
@@ -37,7 +36,7 @@ export const openSheet: RowFormat["open"] = async (file, scan) => {
   const { decimal = ".", expandedBytesMax = defaultBytesMax } = options;
   const nullValues = nullValuesOf(scan);
   const isInferred = declared === undefined && options["inferSchema"] !== false;
-  const warn: Warn = (what) => warnOnce("TUTTI_GUESSED_DATA", hideSecrets(`${file.name}: ${what}`));
+  const warn: Warn = (what) => warnAt("TUTTI_GUESSED_DATA", file.name, what);
   const loaded = await loadSheet(file, options, warn);
   const { rows, start, head, firstLine, isCertain, is1904 } = loaded;
   const { cells, lines, edges } = await survey(rows, { start, head, nullValues, signal: file.signal });

@@ -1,6 +1,5 @@
-import { warnOnce } from "@tutti/stdx";
-import { hideSecrets } from "../../base/hide-secrets.ts";
 import { spellingOf, type Spelling } from "./spellings.ts";
+import { warnAt } from "./warn-at.ts";
 
 interface NamedColumn {
   readonly name: string;
@@ -22,10 +21,7 @@ export function warnOfMissingHeader(place: string, columns: readonly NamedColumn
     values.every(isYear) && !suspects.every((column) => column.values.length > 0 && column.values.every(isYear));
   if (values[0] !== names[0] && (areYears || (isAscending && values.length > 1))) return;
   const what = `the first row is taken for the header, although ${JSON.stringify(values[0])} looks like a value`;
-  warnOnce(
-    "TUTTI_AMBIGUOUS_INPUT",
-    hideSecrets(`${place}: ${what}; pass header: false to keep it as a row, or header: true`),
-  );
+  warnAt("TUTTI_AMBIGUOUS_INPUT", place, `${what}; pass header: false to keep it as a row, or header: true`);
 }
 
 function isYear(text: string | undefined): boolean {

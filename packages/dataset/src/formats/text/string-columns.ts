@@ -16,8 +16,6 @@ export interface StringColumn {
   readonly column?: string;
   /** The reason why it is a string, if the reader knows it. */
   readonly cause?: string | undefined;
-  /** True if a cast would take its separators of thousands for decimal points. */
-  readonly misleadsCasts?: boolean;
 }
 
 /** A warning that waits for a query that uses the strings. */
@@ -72,50 +70,49 @@ export function findStringWarnings(columns: readonly StringColumn[], reading: Re
   const { place, scan, source, tables = [] } = reading;
   let units: ReturnType<typeof unitsOf> | undefined;
   const totals: StringWarning[] = [];
-  const others = columns.flatMap(
-    ({ name, column = name, cause, misleadsCasts, texts, hasNumbers = source !== "json" }) => {
-      const warning = (what: string, traits?: Partial<StringWarning>): StringWarning[] =>
-        typedColumn(scan, column) === undefined ? [{ column, name, place, what, ...traits }] : [];
-      if (cause !== undefined && misleadsCasts === true)
-        return [
-          ...warning(cause),
-          ...warning(`a cast takes its points for decimal points; ${cause}`, { isAboutCast: true }),
-        ];
-      if (cause !== undefined) return warning(cause);
-      const kind = majorityOf(texts);
-      if (kind === undefined || (kind === "number" && !hasNumbers)) return [];
-      const spell = createSpeller(texts);
-      const { spelled = [], others = [] } = Object.groupBy(new Set(texts), (text) =>
-        spell(text.trim()) === kind ? "spelled" : "others",
-      );
-      const what = `is read as a string; so is the whole column, although it has mostly ${kind}s`;
-      const isAmbiguous =
-        spelled.some(hasSpacedSign) && majorityOf(texts.map((text) => (hasSpacedSign(text) ? "word" : text))) !== kind;
-      const total = findSpelled(others, "total");
-      if (total !== undefined)
-        totals.push({
-          column,
-          name,
-          place,
-          isAmbiguous,
-          what: `${JSON.stringify(total)} ${what}; if its row has totals, ${totalsRemedy(tables[0])}filter it out, and then cast the column`,
-        });
-      if (total !== undefined || isIdentifier({ name, spelled, others })) return [];
-      units ??= tables[0] && scan.options["header"] !== false ? unitsOf(tables[0]) : undefined;
-      const isNamedAsId = hasIdName(name);
-      if (units?.has(name) === true && !isNamedAsId)
-        return warning(`${unitsCause}; ${layoutHint(tables[0]?.layout, "start") ?? unitsRemedy}`, {
-          isAmbiguous,
-          isShared: true,
-        });
-      return warning(what, {
+  const others = columns.flatMap(({ name, column = name, cause, texts, hasNumbers = source !== "json" }) => {
+    const warning = (what: string, traits?: Partial<StringWarning>): StringWarning[] =>
+      typedColumn(scan, column) === undefined ? [{ column, name, place, what, ...traits }] : [];
+    // In CSV files, the only known cause is a point that may separate thousands.
+    if (cause !== undefined && source === "csv")
+      return [
+        ...warning(cause),
+        ...warning(`a cast takes its points for decimal points; ${cause}`, { isAboutCast: true }),
+      ];
+    if (cause !== undefined) return warning(cause);
+    const kind = majorityOf(texts);
+    if (kind === undefined || (kind === "number" && !hasNumbers)) return [];
+    const spell = createSpeller(texts);
+    const { spelled = [], others = [] } = Object.groupBy(new Set(texts), (text) =>
+      spell(text.trim()) === kind ? "spelled" : "others",
+    );
+    const what = `is read as a string; so is the whole column, although it has mostly ${kind}s`;
+    const isAmbiguous =
+      spelled.some(hasSpacedSign) && majorityOf(texts.map((text) => (hasSpacedSign(text) ? "word" : text))) !== kind;
+    const total = others.find((text) => spellingOf(text.trim()) === "total");
+    if (total !== undefined)
+      totals.push({
+        column,
+        name,
+        place,
         isAmbiguous,
-        isNamedAsId,
-        hasManyGroups: majorityOf(texts, spellingOf) !== kind,
-        suspect: { kind, texts },
+        what: `${JSON.stringify(total)} ${what}; if its row has totals, ${totalsRemedy(tables[0])}filter it out, and then cast the column`,
       });
-    },
-  );
+    if (total !== undefined || isIdentifier({ name, spelled, others })) return [];
+    units ??= tables[0] && scan.options["header"] !== false ? unitsOf(tables[0]) : undefined;
+    const isNamedAsId = hasIdName(name);
+    if (units?.has(name) === true && !isNamedAsId)
+      return warning(`${unitsCause}; ${layoutHint(tables[0]?.layout, "start") ?? unitsRemedy}`, {
+        isAmbiguous,
+        isShared: true,
+      });
+    return warning(what, {
+      isAmbiguous,
+      isNamedAsId,
+      hasManyGroups: majorityOf(texts, spellingOf) !== kind,
+      suspect: { kind, texts },
+    });
+  });
   raiseStringWarnings(totals);
   if (totals.length === 0) for (const table of tables) warnOfTotals(table, reading.format.decimal);
   return others;
@@ -165,10 +162,6 @@ export function majorityOf(
     .map((at) => spell(texts[at]?.trim() ?? ""))
     .filter((vote) => vote !== "missing" && vote !== "total");
   return (["number", "date"] as const).find((kind) => 2 * votes.filter((vote) => vote === kind).length > votes.length);
-}
-
-function findSpelled(texts: readonly string[], spelling: Spelling): string | undefined {
-  return texts.find((text) => spellingOf(text.trim()) === spelling);
 }
 
 const identifierName =

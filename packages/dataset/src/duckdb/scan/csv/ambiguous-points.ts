@@ -1,11 +1,10 @@
 // In a German export, 1.800 is 1800. Inference looks for signs of such a file.
-import { warnOnce } from "@tutti/stdx";
-import { hideSecrets } from "../../../base/hide-secrets.ts";
 import { plainName } from "../../../files/location.ts";
 import { isValue } from "../../../formats/csv/plain-lines.ts";
 import { groupedByPoints, hasDecimalCommas } from "../../../formats/text/text-hints.ts";
+import { warnAt } from "../../../formats/text/warn-at.ts";
 import { nullValuesOf, typedColumn, type ScanNode } from "../../../plan/plan-node.ts";
-import type { CsvFile } from "./csv-file.ts";
+import { sampleOf, type CsvFile } from "./csv-file.ts";
 
 const remedy = 'pass decimal: "," and thousands: ".", or decimal: "."';
 
@@ -38,31 +37,25 @@ export function ambiguousColumns(scan: ScanNode, files: readonly CsvFile[]): Rea
       if (declared === undefined && isString) ambiguous.set(name, what("as a string, because other columns have"));
       else if (declared?.kind !== "string") {
         const place = `${plainName(path)}, column ${JSON.stringify(name)}`;
-        warnOnce(
-          "TUTTI_GUESSED_DATA",
-          hideSecrets(`${place}: ${what("with a decimal point, although other columns may have")}`),
-        );
+        warnAt("TUTTI_GUESSED_DATA", place, what("with a decimal point, although other columns may have"));
       }
     }
   }
   return ambiguous;
 }
 
-/** A column of doubles. `isQuick`: only the rows that decide its type count. */
-interface DoubleColumn {
-  readonly name: string;
-  readonly sample: (isQuick: boolean) => readonly string[];
-}
-
 /** Warns of a file with semicolons and only whole amounts, in which no decimal comma shows what the points mean. */
-export function warnOfPoints(scan: ScanNode, file: CsvFile, doubles: readonly DoubleColumn[]): void {
-  if (file.form.separator !== ";" || isDecided(scan) || scan.options["readsAsSpark"] === true) return;
-  const exampleOf = ({ sample }: DoubleColumn, isQuick: boolean): string | undefined =>
-    groupedByPoints(sample(isQuick).map((text) => text.trim()));
-  const areGrouped = [true, false].every((isQuick) => doubles.every((one) => exampleOf(one, isQuick) !== undefined));
-  const column = doubles.find(({ name }) => typedColumn(scan, name) === undefined);
-  if (!areGrouped || column === undefined) return;
-  const place = `${plainName(file.path)}, column ${JSON.stringify(column.name)}`;
-  const what = `"${exampleOf(column, true)}" is read with a decimal point, but between semicolons a point often separates thousands`;
-  warnOnce("TUTTI_UNCLEAR_VALUES", hideSecrets(`${place}: ${what}; ${remedy}`));
+export function warnOfPoints(scan: ScanNode, files: readonly CsvFile[], doubles: readonly string[]): void {
+  const [file] = files;
+  if (file?.form.separator !== ";" || isDecided(scan) || scan.options["readsAsSpark"] === true) return;
+  // The rows that decide the type of a column are fewer, so they are tested first.
+  const exampleOf = (name: string, isQuick: boolean): string | undefined =>
+    groupedByPoints(
+      sampleOf(scan, files, name, isQuick ? ({ parsed }) => parsed : undefined).map((text) => text.trim()),
+    );
+  const areGrouped = [true, false].every((isQuick) => doubles.every((name) => exampleOf(name, isQuick) !== undefined));
+  const name = doubles.find((one) => typedColumn(scan, one) === undefined);
+  if (!areGrouped || name === undefined) return;
+  const what = `"${exampleOf(name, true)}" is read with a decimal point, but between semicolons a point often separates thousands`;
+  warnAt("TUTTI_UNCLEAR_VALUES", `${plainName(file.path)}, column ${JSON.stringify(name)}`, `${what}; ${remedy}`);
 }

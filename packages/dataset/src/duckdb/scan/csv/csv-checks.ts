@@ -1,6 +1,5 @@
-import { warnOnce } from "@tutti/stdx";
-import { hideSecrets } from "../../../base/hide-secrets.ts";
 import { plainName } from "../../../files/location.ts";
+import { warnAt } from "../../../formats/text/warn-at.ts";
 import { sqlText } from "../../../plan/functions/sql-type.ts";
 import type { EngineConnection } from "../../connection/engine-connection.ts";
 import type { CsvFile } from "./csv-file.ts";
@@ -55,12 +54,8 @@ export function csvChecks(
       const open = (await fetchSources(files, options)).filter((file) => !clean.has(file));
       // The query itself reports a file that cannot be read.
       if (open.length === 0 || (await options.engine.rows(spanning(open)).catch(() => [])).length === 0) return;
-      warnOnce(
-        "TUTTI_GUESSED_DATA",
-        hideSecrets(
-          `${scan.paths.join(", ")}: a quoted value spans several lines, so stray quotes may have joined rows; if the value is right, pass multiLine: true`,
-        ),
-      );
+      const what = "a quoted value spans several lines, so stray quotes may have joined rows";
+      warnAt("TUTTI_GUESSED_DATA", scan.paths.join(", "), `${what}; if the value is right, pass multiLine: true`);
     },
   };
 }
