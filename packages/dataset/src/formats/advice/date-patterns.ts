@@ -40,14 +40,14 @@ function patternOf(text: string, isMonthFirst: boolean): string {
   return ofDate + ofClock;
 }
 
-/** Returns the date of a string, in the form of ISO 8601. undefined: the reader would reject the string. */
-export type DateParser = (text: string) => string | undefined;
-
 const monthNames = "janfebmaraprmayjunjulaugsepoctnovdec";
 const weekdayNames = "sunmontuewedthufrisat";
 
-/** Returns the reader's test for a pattern of Spark. It accepts no name of a zone but those of UTC, because names are ambiguous. */
-export function dateParserOf(pattern: string): DateParser {
+/**
+ * Returns a parser for a pattern of Spark. It returns the date in the form of ISO 8601, or undefined if the reader would reject the string.
+ * It accepts no name of a zone but those of UTC, because names are ambiguous.
+ */
+export function dateParserOf(pattern: string): (text: string) => string | undefined {
   let grammar: ReturnType<typeof grammarOf>;
   try {
     grammar = grammarOf(pattern, true);

@@ -1,5 +1,5 @@
 import type { ScanNode } from "../../plan/plan-node.ts";
-import { parseCsv, type CsvRecord } from "../csv/csv-records.ts";
+import { parseCsv, type CsvRecord, type CsvText } from "../csv/csv-records.ts";
 import { formOfSample, hintsOf, isForm, isIntact, type CsvSample } from "../csv/csv-sample.ts";
 import { escapeQuotes } from "../csv/escape-quotes.ts";
 import { hasTextualCommas, separators, startOf, type CsvForm, type CsvHints } from "../csv/sniff-csv.ts";
@@ -21,22 +21,21 @@ const repairs: readonly (readonly [AdvisedOptions, string])[] = [
 /** Proposes the options that find the table of a CSV file, after trying them on its sample. undefined: none are needed, or none help. */
 export async function proposeCsv(sample: CsvSample, scan: CsvScan): Promise<TableLayout | undefined> {
   const { options: given } = scan;
+  const { reachesEnd } = sample;
   const hints = hintsOf(scan, sample.text);
   const { form } = await formOfSample(sample, hints, given);
   const isRead = isForm(form) && form.rows.every((row) => isIntact(row, form));
   // A wrong number of lines may be the reason why the file is rejected.
   const { below, skipLines, separator: named } = startOf(sample, isForm(form) ? hints : { ...hints, skipRows: 0 });
-  const parse = (text: string, separator: string, reachesEnd: boolean): CsvRecord[] =>
-    parseCsv({ text, reachesEnd }, { ...hints, separator, tolerance: isRead ? undefined : { multiLine: undefined } });
+  const parse = (text: CsvText, separator: string): CsvRecord[] =>
+    parseCsv(text, { ...hints, separator, tolerance: isRead ? undefined : { multiLine: undefined } });
+  const start = { text: below.text.slice(0, 65_536), reachesEnd: true };
   const separator =
-    named ??
-    (isRead && form.names.length > 1
-      ? form.separator
-      : likeliestSeparator((one) => parse(below.text.slice(0, 65_536), one, true)));
+    named ?? (isRead && form.names.length > 1 ? form.separator : likeliestSeparator((one) => parse(start, one)));
   if (separator === undefined) return undefined;
-  const plain = parse(below.text, separator, sample.reachesEnd);
+  const plain = parse({ text: below.text, reachesEnd }, separator);
   const head = plain.some(({ isMisquoted }) => isMisquoted)
-    ? parse(escapeQuotes(below.text, { ...hints, separator }), separator, sample.reachesEnd)
+    ? parse({ text: escapeQuotes(below.text, { ...hints, separator }), reachesEnd }, separator)
     : plain;
   const tail = tailRecords(sample, { ...hints, separator }, head.at(-1));
   // `skipRows` does not count a line `sep=;`.
@@ -44,10 +43,7 @@ export async function proposeCsv(sample: CsvSample, scan: CsvScan): Promise<Tabl
   const rows = [...head, ...tail].map((row) => ({ ...row, line: row.line + offset }));
   const isSame = isForm(form) && form.separator === separator;
   const firstLine = isSame ? Math.max(form.titleLines + 1 - skipLines + offset, rows[0]?.line ?? 0) : undefined;
-  const layout = proposeLayout(
-    { rows, firstLine, isWhole: sample.reachesEnd, hasEnd: sample.reachesEnd || tail.length > 0 },
-    given,
-  );
+  const layout = proposeLayout({ rows, firstLine, isWhole: reachesEnd, hasEnd: reachesEnd || tail.length > 0 }, given);
   const attempt = async (more: AdvisedOptions): Promise<boolean> => {
     const options = { ...given, ...layout.options, ...more } as CsvScan["options"];
     const { form: tried } = await formOfSample(sample, hintsOf({ ...scan, options }, sample.text), options);
@@ -66,13 +62,9 @@ export async function proposeCsv(sample: CsvSample, scan: CsvScan): Promise<Tabl
   if (isRead) return undefined;
   const skipRows = Number(layout.options["skipRows"] ?? hints.skipRows) + 1;
   const unnamed = [{ header: false, skipRows }, "the header has fewer names than the rows have values"] as const;
-  const isNarrow =
-    (rows.find(({ line }) => line >= skipRows)?.values.length ?? 0) <
-    (rows.find(({ line }) => line > skipRows)?.values.length ?? 0);
-  for (const [more, what] of [
-    ...repairs,
-    ...(isNarrow && !isForm(form) && scan.schema === undefined ? [unnamed] : []),
-  ]) {
+  const widthAt = (start: number): number => rows.find(({ line }) => line >= start)?.values.length ?? 0;
+  const lacksNames = widthAt(skipRows) < widthAt(skipRows + 1) && !isForm(form) && scan.schema === undefined;
+  for (const [more, what] of lacksNames ? [...repairs, unnamed] : repairs) {
     if (Object.keys(more).some((name) => name !== "skipRows" && name in given)) continue;
     // If no value is simply quoted, one such as `"A" or "B"` starts and ends with quotes of its own.
     if ("unescapedQuotes" in more && !/(?:^|[,;|\t])"[^"\r\n]*"[ \t]*(?:[,;|\t]|$)/m.test(below.text)) continue;
@@ -102,11 +94,8 @@ function likeliestSeparator(parse: (separator: string) => readonly CsvRecord[]):
       separator === ","
         ? hasTextualCommas(most.map(({ values }) => values.join()))
         : most.every(({ values }) => values[1]?.startsWith(" "));
-    return {
-      separator,
-      count: most.length,
-      score: most.length * (isText ? 0.5 : 1) + (most[0]?.values.length ?? 0) / 1000,
-    };
+    const score = most.length * (isText ? 0.5 : 1) + (most[0]?.values.length ?? 0) / 1000;
+    return { separator, count: most.length, score };
   });
   const best = scored.reduce((one, other) => (other.score > one.score ? other : one));
   return best.count > 1 ? best.separator : undefined;

@@ -1,4 +1,5 @@
 // The one source of advice about values. It names an option only if the sample of the whole file then reads without losing a value.
+import { memoize } from "../../base/memoize.ts";
 import { textFormatOf, type TextFormat } from "../../plan/codecs/text-format.ts";
 import { isMoment, isNumeric, stringType, type DataType } from "../../plan/data-type.ts";
 import { nullValuesOf, type ScanNode } from "../../plan/plan-node.ts";
@@ -66,7 +67,7 @@ export function proposeValues(columns: readonly SampledColumn[], source: ValueSo
   const format = textFormatOf(scan.options);
   const kinds = new Map(columns.map((column) => [column, kindOf(column)]));
   const words = columns.filter((column) => kinds.get(column) === undefined);
-  const isMarker = memoized((text) => scan.format !== "json" && isWordForNull(text, words));
+  const isMarker = memoize((text: string) => scan.format !== "json" && isWordForNull(text, words));
   const parted = columns.flatMap((column) => {
     const kind = kinds.get(column);
     return kind === undefined ? [] : partOf({ ...column, kind }, format, isMarker);
@@ -89,11 +90,6 @@ export function proposeValues(columns: readonly SampledColumn[], source: ValueSo
   return { options: all, columns: new Map(proposals) };
 }
 
-function memoized(test: (text: string) => boolean): (text: string) => boolean {
-  const known = new Map<string, boolean>();
-  return (text) => known.get(text) ?? known.set(text, test(text)).get(text) === true;
-}
-
 function kindOf({ name, texts, type, kind, isDeclared }: SampledColumn): Parted["kind"] | undefined {
   if (kind !== undefined || type.kind !== "string")
     return kind ?? (isNumeric(type) ? "number" : isMoment(type) ? "date" : undefined);
@@ -113,17 +109,13 @@ function compact(text: string): string {
   return text.trim().replace(/^(\d+)\. ?(\d+)\. ?(\d+)(?!\.?\d)\.?/, "$1.$2.$3");
 }
 
+const replacementSign =
+  /^(?:[:*…/_~#]+|[xX]|\[[a-z]{1,3}\]|\((?:[A-Z]|NA)\)|n\.?[dp]\.?|n[./][cers]\.?|k\. ?A\.|s\.?o\.?|·|\.(?: \.)+)$/;
 const withheld = /^(?:not (?:available|applicable|published|reported)|suppressed|confidential)$/i;
 
 /** True for words for NULL, and for the signs with which statistical offices replace a number. */
 export function isPlaceholder(text: string): boolean {
-  return (
-    spellingOf(text) === "missing" ||
-    /^(?:[:*…/_~#]+|[xX]|\[[a-z]{1,3}\]|\((?:[A-Z]|NA)\)|n\.?[dp]\.?|n[./][cers]\.?|k\. ?A\.|s\.?o\.?|·|\.(?: \.)+)$/.test(
-      text,
-    ) ||
-    withheld.test(text)
-  );
+  return spellingOf(text) === "missing" || replacementSign.test(text) || withheld.test(text);
 }
 
 /** `nullValue` applies to all columns, and among strings a word such as `None`, or `NA` for Namibia, is a value. */

@@ -11,19 +11,18 @@ export function readDates(columns: readonly Parted[], format: TextFormat): Map<P
   const readings = new Map<Parted, Reading>();
   const plain = { ...format, date: undefined, timestamp: undefined };
   const taken = new Set<string>();
+  const isDeclaredDate = ({ isDeclared, type }: Parted): boolean => isDeclared === true && type.kind === "date";
   for (const column of columns) {
     const type = typeOfTexts(column.values, format);
     const pattern = type.kind === "date" ? format.date : format.timestamp;
     const needsPattern = pattern !== undefined && !isMoment(typeOfTexts(column.values, plain));
     const exists = !needsPattern || pattern.includes("%") || dateTypeOf(column.values, pattern, format) !== undefined;
-    const isRead =
-      isMoment(type) &&
-      exists &&
-      (column.isDeclared !== true || !needsPattern || type.kind === "date" || column.type.kind !== "date");
-    readings.set(column, { type: isRead ? type : undefined, options: {}, choice: undefined });
-    if (isRead && needsPattern) taken.add(type.kind === "date" ? "dateFormat" : "timestampFormat");
+    const needsOtherOption = needsPattern && type.kind !== "date" && isDeclaredDate(column);
+    if (!isMoment(type) || !exists || needsOtherOption) continue;
+    readings.set(column, { type, options: {}, choice: undefined });
+    if (needsPattern) taken.add(type.kind === "date" ? "dateFormat" : "timestampFormat");
   }
-  const open = columns.filter((column) => readings.get(column)?.type === undefined);
+  const open = columns.filter((column) => !readings.has(column));
   const tried = [...new Set(open.flatMap(({ values }) => candidatePatterns(values)))]
     .map((pattern) => ({ pattern, read: open.filter(({ values }) => dateTypeOf(values, pattern, format)) }))
     .filter(({ read }) => read.length > 0);
@@ -46,8 +45,7 @@ export function readDates(columns: readonly Parted[], format: TextFormat): Map<P
           ? likelierFirst([one.pattern, twin], values)
           : [isMonthFirst(decided.pattern) === isMonthFirst(twin) ? twin : one.pattern];
     for (const column of one.read.filter((own) => readings.get(own)?.type === undefined)) {
-      const isDeclaredDate = column.isDeclared === true && column.type.kind === "date";
-      const option = isDeclaredDate ? "dateFormat" : optionOfPattern(pattern);
+      const option = isDeclaredDate(column) ? "dateFormat" : optionOfPattern(pattern);
       if (taken.has(option) && !taken.has(`${option} ${pattern}`)) continue;
       taken.add(option).add(`${option} ${pattern}`);
       const type = dateTypeOf(column.values, pattern, format);
@@ -57,11 +55,8 @@ export function readDates(columns: readonly Parted[], format: TextFormat): Map<P
       const difference = example
         ? `${quoted(example)} is then ${datesOf(example).join(" or ")}`
         : "the values do not tell the day from the month";
-      readings.set(column, {
-        type,
-        options: { [option]: pattern },
-        choice: other === undefined ? undefined : { type, options: { [option]: other }, difference },
-      });
+      const choice = other === undefined ? undefined : { type, options: { [option]: other }, difference };
+      readings.set(column, { type, options: { [option]: pattern }, choice });
     }
   }
   return readings;

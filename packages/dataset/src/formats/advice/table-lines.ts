@@ -5,6 +5,7 @@ import { footnoteMark } from "./column-readings.ts";
 import { isPlaceholder } from "./propose-values.ts";
 
 type CellKind = "none" | "year" | "number" | "date" | "text";
+type Fit = Readonly<Record<"values" | "words" | "periods", number>>;
 
 /** A row with at least one value. */
 export interface Line {
@@ -23,6 +24,8 @@ export interface Shape {
   readonly width: number;
   /** The positions of the columns that rows use. */
   readonly used: readonly number[];
+  /** The first of these positions. */
+  readonly first: number;
   /** The kinds of the columns that have numbers or dates, by position. */
   readonly kinds: ReadonlyMap<number, CellKind>;
 }
@@ -39,6 +42,11 @@ export function linesOf(rows: readonly TableRow[]): readonly Line[] {
   // Some programs write a blank line after each row.
   const isSpaced = lines.length > 4 && lines.slice(1).every(({ isApart }) => isApart);
   return isSpaced ? lines.map((line) => ({ ...line, isApart: false })) : lines;
+}
+
+/** Returns the first value of a row. */
+export function labelOf({ cells, filled }: Line): string {
+  return cells[filled[0] ?? 0] ?? "";
 }
 
 /** Empties the row numbers and the `NA` with which R and pandas fill the rows of notes. Other tables stay as they are. */
@@ -83,31 +91,29 @@ export function shapeOf(all: readonly Line[]): Shape {
     .sort((a, b) => b - a);
   const width = counts[Math.min(counts.length - 1, Math.ceil(counts.length / 10))] ?? 1;
   const wide = lines.filter(({ filled }) => filled.length > 1 && 2 * filled.length >= width);
-  const used = [...new Set(wide.flatMap(({ filled }) => filled))].sort((a, b) => a - b);
+  const reached = [...new Set(wide.flatMap(({ filled }) => filled))].sort((a, b) => a - b);
   const kinds = new Map<number, CellKind>();
-  for (const at of used) {
+  for (const at of reached) {
     const all = wide.map(({ cells }) => cellKindOf(cells[at])).filter((kind) => kind !== "none");
+    const start = all.findIndex((kind) => kind !== "text");
+    if (start < 0) continue;
     // The names above the first value do not count against it.
-    const below = all.slice(
-      Math.max(
-        0,
-        all.findIndex((kind) => kind !== "text"),
-      ),
-    );
+    const below = all.slice(start);
     const count = (kind: CellKind): number => below.filter((one) => one === kind).length;
     const values = below.length - count("text");
-    if (values === 0 || values < count("text") || 5 * values < all.length) continue;
+    if (values < count("text") || 5 * values < all.length) continue;
     // A title with separators in its text may reach further than the table.
     if (all.length === 1 && wide.slice(1).every(({ cells }) => at >= cells.length) && wide.length > 2) continue;
     kinds.set(at, 2 * count("date") > values ? "date" : count("year") === values ? "year" : "number");
   }
   // Titles may reach into columns that the table lacks.
-  const data = wide.filter((line) => isData(line, { width, used, kinds }));
-  return { width, used: used.filter((at) => data.length === 0 || data.some(({ cells }) => cells[at])), kinds };
+  const data = wide.filter((line) => isData(line, { kinds }));
+  const used = reached.filter((at) => data.length === 0 || data.some(({ cells }) => cells[at]));
+  return { width, used, first: used[0] ?? 0, kinds };
 }
 
 /** Counts the cells of a row in columns of numbers or dates: those that fit, words, and years or dates above numbers. */
-export function fitOf({ cells }: Line, { kinds }: Shape): Readonly<Record<"values" | "words" | "periods", number>> {
+export function fitOf({ cells }: Line, { kinds }: Pick<Shape, "kinds">): Fit {
   const fit = { values: 0, words: 0, periods: 0 };
   for (const [at, kind] of kinds) {
     const own = cellKindOf(cells[at]);
@@ -118,7 +124,7 @@ export function fitOf({ cells }: Line, { kinds }: Shape): Readonly<Record<"value
   return fit;
 }
 
-export function isData(line: Line, shape: Shape): boolean {
+export function isData(line: Line, shape: Pick<Shape, "kinds">): boolean {
   const { values, words, periods } = fitOf(line, shape);
   return values > 0 && values >= words && !(periods > values && countsYears(line));
 }

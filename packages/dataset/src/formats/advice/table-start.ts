@@ -23,24 +23,18 @@ const smallRowsMax = 5;
 export function findStart(lines: readonly Line[], isAtTop: boolean): TableStart | undefined {
   const from = isAtTop ? 0 : startOfLargerTable(lines) || startOfEvenRows(lines);
   const shape = shapeOf(lines.slice(from));
+  const { first, kinds } = shape;
   const head = lines.slice(0, headRows);
-  if (shape.kinds.size === 0) return isAtTop ? undefined : startOfWords(head, shape);
-  const [first = 0] = shape.used;
+  if (kinds.size === 0) return isAtTop ? undefined : startOfWords(head, shape);
   // Below an empty corner, the column of dates may have the labels of further rows of the header, such as `Unit`.
-  const hasLabels = shape.kinds.get(first) === "date" && head[from]?.cells[first] === "";
+  const hasLabels = kinds.get(first) === "date" && head[from]?.cells[first] === "";
   const isLabeled = (line: Line | undefined): boolean => hasLabels && cellKindOf(line?.cells[first]) === "text";
-  const firstRow = (fits: typeof isData): number =>
-    head.findIndex(
-      (line, at) =>
-        at >= from &&
-        fits(line, shape) &&
-        !isLabeled(line) &&
-        !numbersColumns(line, shape) &&
-        !datesColumns(head[at + 1], shape),
-    );
-  const solid = firstRow(isSolid);
+  const mayBeData = (line: Line, at: number): boolean =>
+    at >= from && !isLabeled(line) && !numbersColumns(line, shape) && !datesColumns(head[at + 1], shape);
+  const solid = head.findIndex((line, at) => isSolid(line, shape) && mayBeData(line, at));
   // Most series of a table may start later than its first one.
-  const data = solid < 0 && hasLabels ? firstRow(isData) : solid;
+  const data =
+    solid < 0 && hasLabels ? head.findIndex((line, at) => isData(line, shape) && mayBeData(line, at)) : solid;
   if (data < 0) return undefined;
   let main = -1;
   for (let at = from; at < data; at += 1) {
@@ -50,14 +44,12 @@ export function findStart(lines: readonly Line[], isAtTop: boolean): TableStart 
     if (more > 0 || (more === 0 && head.slice(main + 1, at + 1).some(({ isApart }) => isApart))) main = at;
   }
   if (main < 0) return startWithoutNames(head, data, shape);
+  const topMin = Math.max(from, main - moreRowsMax);
   let top = main;
-  while (
-    top > Math.max(from, main - moreRowsMax) &&
-    namesGroups(head[top - 1] as Line, head.slice(top, main + 1), shape)
-  )
-    top -= 1;
+  while (top > topMin && namesGroups(head[top - 1] as Line, head.slice(top, main + 1), shape)) top -= 1;
+  const bodyMax = Math.min(data, main + 1 + moreRowsMax);
   let body = main + 1;
-  while (body < Math.min(data, main + 1 + moreRowsMax) && continuesHeader(lines, { at: body, main }, shape)) body += 1;
+  while (body < bodyMax && continuesHeader(lines.slice(main, body), lines.slice(body, body + 200), shape)) body += 1;
   while (body < data && (isLabeled(head[body]) || numbersColumns(head[body] as Line, shape))) body += 1;
   if (isAtTop && top > 0) return undefined;
   const hasCompleteEnd = body === main + 1 && isComplete(head[main] as Line, shape);
@@ -71,10 +63,9 @@ function datesColumns(line: Line | undefined, { kinds }: Shape): boolean {
 }
 
 /** True for a row such as `1, 2, 3` that lacks the label or the date of a row of data. */
-function numbersColumns({ cells, filled }: Line, { used, kinds }: Shape): boolean {
+function numbersColumns({ cells, filled }: Line, { first, kinds }: Shape): boolean {
   const countsUp =
     filled.length > 1 && filled.every((at, index) => cells[at]?.replace(/^\((.*)\)$/, "$1") === String(index + 1));
-  const [first = 0] = used;
   return countsUp && (cells[first] === "" || kinds.get(first) !== "number");
 }
 
@@ -149,79 +140,54 @@ function isComplete({ cells }: Line, { used }: Shape): boolean {
 
 /** True if a row has the names of groups of the columns below it. */
 function namesGroups(line: Line, below: readonly Line[], shape: Shape): boolean {
-  const [first = 0] = shape.used;
+  const { first, kinds, width } = shape;
   const main = below.at(-1) as Line;
   // A bound such as `<5` names a class.
   const isLabel = (cell: string): boolean =>
     (cellKindOf(cell) !== "number" || /^[<>]/.test(cell)) && !cell.endsWith(":");
   // Cells that are merged downward can leave a row of the header empty.
-  const namesOthers =
-    !isTitle(line, shape) &&
-    line.filled.some((at) => at > first && shape.kinds.has(at) && below.every(({ cells }) => !cells[at]));
-  if ((below[0]?.isApart === true && !namesOthers) || shape.width <= 2 || !line.cells.every(isLabel)) return false;
+  const isUnnamed = (at: number): boolean => below.every(({ cells }) => !cells[at]);
+  const namesOthers = !isTitle(line, shape) && line.filled.some((at) => at > first && kinds.has(at) && isUnnamed(at));
+  if ((below[0]?.isApart === true && !namesOthers) || width <= 2 || !line.cells.every(isLabel)) return false;
+  const label = line.cells[first];
   if (line.filled.every((at) => at <= first))
-    return (
-      main.cells[first] === "" &&
-      below.length === 1 &&
-      !isComplete(main, shape) &&
-      (line.cells[first]?.length ?? 0) < 25
-    );
+    return main.cells[first] === "" && below.length === 1 && !isComplete(main, shape) && (label?.length ?? 0) < 25;
   const hasFirstName = below.some(({ cells }) => cells[first] !== "");
-  if (!isComplete(main, shape)) return !(hasFirstName && line.cells[first] !== "" && isTitle(line, shape));
-  return line.cells[first] === "" ? line.filled.length > 1 : !hasFirstName;
+  if (!isComplete(main, shape)) return !(hasFirstName && label !== "" && isTitle(line, shape));
+  return label === "" ? line.filled.length > 1 : !hasFirstName;
 }
 
-/** True for units and for the names within groups. Below a complete header, a row with a word such as `pending` is data. */
-function continuesHeader(
-  lines: readonly Line[],
-  { at, main }: Readonly<Record<"at" | "main", number>>,
-  shape: Shape,
-): boolean {
-  const line = lines[at] as Line;
+/**
+ * True if the first row after `heads` has units, or the names within groups. Below a complete header, a row with a word such as `pending` is data.
+ */
+function continuesHeader(heads: readonly Line[], [line, ...below]: readonly Line[], shape: Shape): boolean {
+  if (line === undefined) return false;
+  const { cells, filled, isApart } = line;
+  const { first, kinds } = shape;
   const { values, words, periods } = fitOf(line, shape);
-  const isUnnamed = (column: number): boolean =>
-    column !== shape.used[0] && lines.slice(main, at).every(({ cells }) => !cells[column]);
-  const namesUnnamed = words > 1 && line.filled.some(isUnnamed) && line.cells[shape.used[0] ?? 0] === "";
-  const hasAmount = line.cells.some((cell) => /^-?[\d',. ]*\d[.,]\d\d$/.test(cell) && cellKindOf(cell) === "number");
-  if ((line.isApart && !namesUnnamed) || values > 0 || hasAmount) return false;
-  if (line.filled.length === 1 && line.filled[0] === shape.used[0] && !shape.kinds.has(line.filled[0] ?? 0))
-    return namesFirstColumn(lines, { at, main }, shape);
+  const isUnnamed = (at: number): boolean => at !== first && heads.every((head) => !head.cells[at]);
+  const namesUnnamed = words > 1 && filled.some(isUnnamed) && cells[first] === "";
+  const hasAmount = cells.some((cell) => /^-?[\d',. ]*\d[.,]\d\d$/.test(cell) && cellKindOf(cell) === "number");
+  if ((isApart && !namesUnnamed) || values > 0 || hasAmount) return false;
+  if (filled.length === 1 && filled[0] === first) return !kinds.has(first) && namesFirstColumn(heads, below, shape);
   if (words + periods === 0)
-    return (
-      line.filled.length > 1 &&
-      line.filled.slice(1).every(isUnnamed) &&
-      line.filled.every((column) => !shape.kinds.has(column))
-    );
-  const names = [...shape.kinds.keys()].filter((column) => cellKindOf(line.cells[column]) !== "none");
-  if (line.filled.length === 1 && line.filled[0] === shape.used[0]) return false;
-  const [first = 0] = shape.used;
-  const rows = lines.slice(at + 1, at + 200).filter((one) => isSolid(one, shape));
+    return filled.length > 1 && filled.slice(1).every(isUnnamed) && filled.every((at) => !kinds.has(at));
+  const rows = below.filter((row) => isSolid(row, shape));
   // The name of the first column is merged downward, so the further rows of the header lack a label.
-  if (line.cells[first] === "" && rows.length > 1 && rows.every(({ cells }) => cells[first] !== "")) return true;
-  const recurs = lines
-    .slice(at + 1, at + 200)
-    .some(({ cells }) => names.every((column) => cells[column] === line.cells[column]));
-  if (!isComplete(lines[main] as Line, shape)) return words > 0 || periods > 1;
-  const [label = ""] = line.cells.slice(shape.used[0]);
+  if (cells[first] === "" && rows.length > 1 && rows.every((row) => row.cells[first] !== "")) return true;
+  if (!isComplete(heads[0] as Line, shape)) return words > 0 || periods > 1;
+  const names = [...kinds.keys()].filter((at) => cellKindOf(cells[at]) !== "none");
+  const recurs = below.some((row) => names.every((at) => row.cells[at] === cells[at]));
+  if (recurs || words === 0) return false;
   const isUnit = (text: string = ""): boolean => /^[([].*[)\]]$|^[^\p{L}\d]|^.$|\//u.test(text);
-  const areUnits = /^(?:units?)?$/i.test(label) || names.every((column) => isUnit(line.cells[column]));
-  return (
-    !recurs &&
-    words > 0 &&
-    (areUnits || (words > 1 && words === shape.kinds.size && 2 * new Set(line.cells).size > line.cells.length + 1))
-  );
+  const areUnits = /^(?:units?)?$/i.test(cells[first] ?? "") || names.every((at) => isUnit(cells[at]));
+  return areUnits || (words > 1 && words === kinds.size && 2 * new Set(cells).size > cells.length + 1);
 }
 
 /** True if a lone label below an empty corner names its column. Headings of groups of rows look alike, but there are several. */
-function namesFirstColumn(
-  lines: readonly Line[],
-  { at, main }: Readonly<Record<"at" | "main", number>>,
-  shape: Shape,
-): boolean {
-  const [first = 0] = shape.used;
-  const below = lines.slice(at + 1, at + 200);
+function namesFirstColumn(heads: readonly Line[], below: readonly Line[], shape: Shape): boolean {
   const rows = below.slice(0, below.findLastIndex((line) => isSolid(line, shape)) + 1);
-  const hasName = lines.slice(main, at).some(({ cells }) => cells[first]);
+  const hasName = heads.some(({ cells }) => cells[shape.first]);
   return !hasName && rows.length > 2 && rows.every((line) => line.filled.length > 1);
 }
 
@@ -236,16 +202,15 @@ function startOfWords(lines: readonly Line[], shape: Shape): TableStart | undefi
 }
 
 /** The first wide row has numbers. They are names if they count up, as ages do, or if the corner of the table is empty. */
-function startWithoutNames(lines: readonly Line[], top: number, shape: Shape): TableStart | undefined {
+function startWithoutNames(lines: readonly Line[], top: number, { used, first, kinds }: Shape): TableStart | undefined {
   const { cells } = lines[top] as Line;
   if (!areTitles(lines, top)) return undefined;
-  const [first = 0] = shape.used;
-  const numbers = shape.used.slice(1).map((at) => Number(cells[at] || Number.NaN));
+  const numbers = used.slice(1).map((at) => Number(cells[at] || Number.NaN));
   const countsUp =
     numbers.length > 2 &&
     numbers.every((number, at) => Number.isInteger(number) && (at === 0 || number > (numbers[at - 1] ?? 0)));
   const hasCorner = cells[first] === "" && lines.slice(top + 1).every((line) => line.cells[first] !== "");
-  const isHeader = hasCorner || (countsUp && !shape.kinds.has(first));
+  const isHeader = hasCorner || (countsUp && !kinds.has(first));
   return { top, body: top + Number(isHeader), hasCompleteEnd: false, isSure: false };
 }
 

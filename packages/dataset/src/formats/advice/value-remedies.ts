@@ -1,12 +1,11 @@
 // Words the proposals for values, for warnings and errors.
-import { warnOnce } from "@tutti/stdx";
-import { hideSecrets } from "../../base/hide-secrets.ts";
 import { hasZone, plainFormat, textFormatOf } from "../../plan/codecs/text-format.ts";
 import { isMoment, isNumeric, isSameType, stringType, typeText, type DataType } from "../../plan/data-type.ts";
 import { nullValuesOf } from "../../plan/plan-node.ts";
 import { typesOption } from "../../plan/schema-code.ts";
 import type { TableLayout } from "../text/odd-rows.ts";
 import type { StringWarning } from "../text/string-columns.ts";
+import { warnAt } from "../text/warn-at.ts";
 import { optionsCode, quoted, type AdvisedOptions } from "./advised-options.ts";
 import { declaredTest, numberTypeOf } from "./column-readings.ts";
 import {
@@ -43,24 +42,20 @@ function codeOf(name: string, { type, options, choice }: ColumnProposal, declare
 
 /** Explains how a program converts the strings that no option reads. */
 export function conversionOf({ texts, kind }: Pick<SampledColumn, "texts" | "kind">): string {
-  if (kind !== "date") {
-    const isPlain =
-      numberTypeOf(
-        texts.filter((text) => /\d/.test(text)),
-        plainFormat,
-      ) !== undefined;
-    if (isPlain) return "cast the column";
-    if (texts.some(isLongInteger) && texts.every((text) => /^\s*-?\d*\.?\d+\s*$/.test(text)))
-      return "cast the column to a t.decimal, because a double would round its long numbers";
-    const [unit, other] = currenciesOf(texts);
-    return other !== undefined
-      ? `split it into a unit and a number with regexpExtract, because its units differ, such as ${quoted(unit ?? "")} and ${quoted(other)}`
-      : "rewrite it as a plain number with regexpReplace, and cast the result";
+  if (kind === "date") {
+    const zone = unclearZone(texts, /^(?:UTC|GMT)$/);
+    return zone === undefined
+      ? "call toDate or toTimestamp, because no option of the reader fits all values; correct or rewrite the odd ones first"
+      : `replace the zone name ${zone} by its offset with regexpReplace, and call toTimestamp`;
   }
-  const zone = unclearZone(texts, /^(?:UTC|GMT)$/);
-  return zone === undefined
-    ? "call toDate or toTimestamp, because no option of the reader fits all values; correct or rewrite the odd ones first"
-    : `replace the zone name ${zone} by its offset with regexpReplace, and call toTimestamp`;
+  const numbers = texts.filter((text) => /\d/.test(text));
+  if (numberTypeOf(numbers, plainFormat) !== undefined) return "cast the column";
+  if (texts.some(isLongInteger) && texts.every((text) => /^\s*-?\d*\.?\d+\s*$/.test(text)))
+    return "cast the column to a t.decimal, because a double would round its long numbers";
+  const [unit, other] = currenciesOf(numbers);
+  return other !== undefined
+    ? `split it into a unit and a number with regexpExtract, because its units differ, such as ${quoted(unit ?? "")} and ${quoted(other)}`
+    : "rewrite it as a plain number with regexpReplace, and cast the result";
 }
 
 function isLongInteger(text: string): boolean {
@@ -70,8 +65,7 @@ function isLongInteger(text: string): boolean {
 const currencyCodes: Readonly<Record<string, string>> = { "€": "EUR", "£": "GBP", $: "USD" };
 
 /** Returns one sign or code for each currency beside the numbers. */
-function currenciesOf(texts: readonly string[]): readonly string[] {
-  const numbers = texts.filter((text) => /\d/.test(text));
+function currenciesOf(numbers: readonly string[]): readonly string[] {
   const units = numbers.flatMap((text) => /\p{Sc}|(?<![A-Z])[A-Z]{3}(?![A-Z])/u.exec(text)?.[0] ?? []);
   return [...new Map(units.map((unit) => [currencyCodes[unit] ?? unit, unit])).values()];
 }
@@ -107,28 +101,23 @@ export function withRemedies(warnings: readonly StringWarning[], sampled: Sample
   const all = { ...sampled, columns: [...byName.values()] };
   const proposals = proposeValues(all.columns, all).columns;
   return warnings.map(({ suspect, ...warning }) => {
-    const { name, column } = warning;
-    const proposal = proposals.get(name);
+    const proposal = proposals.get(warning.name);
     if (suspect === undefined || proposal === undefined) return warning;
-    const keep = column === name ? [`to keep the strings, pass ${typesOption(name, stringType)}`] : [];
-    const [value, remedies] = remediesOf({ ...suspect, name, type: stringType }, proposal, {
-      ...all,
-      keep,
-      isNested: column !== name,
-    });
+    const [value, remedies] = remediesOf({ ...warning, ...suspect }, proposal, all);
     const what = `${quoted(value)} is read as a string; so is the whole column, although it has mostly ${suspect.kind}s`;
     return { ...warning, what: [what, ...remedies].join("; ") };
   });
 }
 
 function remediesOf(
-  column: SampledColumn,
+  { name, column, texts, kind }: StringWarning & Pick<SampledColumn, "texts" | "kind">,
   proposal: ColumnProposal,
-  sampled: SampledScan & { readonly keep: readonly string[]; readonly isNested: boolean },
+  sampled: SampledScan,
 ): readonly [value: string, remedies: readonly string[]] {
-  const { name, texts } = column;
-  const { layout, keep, isNested } = sampled;
+  const { layout } = sampled;
   const { type, strays, mustDeclare, example } = proposal;
+  const isNested = column !== name;
+  const keep = isNested ? [] : [`to keep the strings, pass ${typesOption(name, stringType)}`];
   const outside = strays.find((text) => layout?.outside.has(text.trim()));
   if (outside !== undefined) return [outside, [`its row is no part of the table; ${layout?.advice}`]];
   const [stray] = strays;
@@ -139,7 +128,7 @@ function remediesOf(
     texts.find(isLongInteger) ??
     texts.at(-1) ??
     "";
-  if (type === undefined) return [value, [`to parse it, ${conversionOf(column)}`, ...keep]];
+  if (type === undefined) return [value, [`to parse it, ${conversionOf({ texts, kind })}`, ...keep]];
   if (stray === undefined) {
     const code = codeOf(name, proposal, mustDeclare && !isNested);
     return [value, [code === "" ? declare : `to parse it, pass the option ${code}`, ...keep]];
@@ -163,28 +152,23 @@ export function badValueAdvice(name: string, value: string, sampled: SampledScan
   const columns = sampled.columns.map((one) => (one.name === name ? { ...one, texts: [...one.texts, value] } : one));
   const column = columns.find((one) => one.name === name);
   if (column === undefined) return undefined;
-  const proposal = proposeValues(columns, sampled).columns.get(name);
-  const type = proposal?.strays.includes(value) === false ? proposal.type : undefined;
+  const proposal = proposalFor(name, value, { ...sampled, columns });
   if (column.isDeclared !== true) {
-    const types = [type, proposal?.choice?.type];
-    const isOther =
-      proposal?.mustDeclare === true || types.some((one) => one !== undefined && !isSameType(one, column.type));
-    const code = proposal === undefined || type === undefined ? "" : codeOf(name, proposal, isOther);
+    const types = [proposal?.type, proposal?.choice?.type];
+    const isOther = types.some((one) => one !== undefined && !isSameType(one, column.type));
+    const code = proposal === undefined ? "" : codeOf(name, proposal, proposal.mustDeclare || isOther);
     const strings = typesOption(name, stringType);
     const remedy = code === "" ? strings : proposal?.choice === undefined ? `${code}, or ${strings}` : code;
     return `the type was inferred from the first rows; pass ${remedy}`;
   }
   if (nullValuesOf(scan).includes(value.trim()))
     return `spaces are part of the value; pass ${optionsCode({ nullValue: [...nullValuesOf(scan), value] })}`;
-  const code = proposal === undefined || type === undefined ? "" : codeOf(name, proposal, false);
+  const code = proposal === undefined ? "" : codeOf(name, proposal, false);
   if (code !== "") return `pass ${code}`;
   const { decimal, thousands } = textFormatOf(scan.options);
-  if (
-    decimal !== "." &&
-    isNumeric(column.type) &&
-    value.includes(".") &&
-    declaredTest(column.type, plainFormat)(value)
-  ) {
+  const hasDecimalPoint =
+    isNumeric(column.type) && value.includes(".") && declaredTest(column.type, plainFormat)(value);
+  if (hasDecimalPoint && decimal !== ".") {
     const given = optionsCode({ decimal, ...(thousands !== "" && { thousands }) });
     return `the value has a decimal point, but the reader has ${given}; correct the value, or remove these options if the file has changed its format`;
   }
@@ -192,6 +176,12 @@ export function badValueAdvice(name: string, value: string, sampled: SampledScan
   return lostValues(column, sampled).length > 0
     ? remedy
     : `${remedy}, or read such values as NULL with mode: "permissive"`;
+}
+
+/** Returns the proposal for a column. undefined: no option reads the value. */
+function proposalFor(name: string, value: string, sampled: SampledScan): ColumnProposal | undefined {
+  const proposal = proposeValues(sampled.columns, sampled).columns.get(name);
+  return proposal?.type === undefined || proposal.strays.includes(value) ? undefined : proposal;
 }
 
 /** Proposes another type for a declared column that no option reads. */
@@ -230,7 +220,7 @@ export function warnOfValues(sampled: SampledScan): void {
   for (const column of columns) {
     const { name, type, texts, isDeclared } = column;
     const warn = (what: string): void =>
-      warnOnce("TUTTI_UNCLEAR_VALUES", hideSecrets(`${place}, column ${JSON.stringify(name)}: ${what}`));
+      warnAt("TUTTI_UNCLEAR_VALUES", `${place}, column ${JSON.stringify(name)}`, what);
     const zone =
       timestamp !== undefined && hasZone(timestamp) && isMoment(type) ? unclearZone(texts, clearZones) : undefined;
     if (zone !== undefined)
@@ -240,10 +230,9 @@ export function warnOfValues(sampled: SampledScan): void {
     const [lost] = scan.options["mode"] === "permissive" && isDeclared === true ? lostValues(column, sampled) : [];
     if (lost === undefined || erasedCount === erasedMax) continue;
     erasedCount += 1;
-    const proposal = proposeValues(columns, sampled).columns.get(name);
-    const code = proposal?.type === undefined || proposal.strays.includes(lost) ? "" : codeOf(name, proposal, false);
-    warn(
-      `permissive reads most values as NULL, such as ${quoted(lost)}; ${code === "" ? otherTypeOf(column, sampled) : `pass ${code}`}`,
-    );
+    const proposal = proposalFor(name, lost, sampled);
+    const code = proposal === undefined ? "" : codeOf(name, proposal, false);
+    const remedy = code === "" ? otherTypeOf(column, sampled) : `pass ${code}`;
+    warn(`permissive reads most values as NULL, such as ${quoted(lost)}; ${remedy}`);
   }
 }
