@@ -104,13 +104,13 @@ describe("a stream on a table whose columns change", () => {
   });
 
   test("warns of a value that its declared type cuts", async () => {
-    await using context = createContext({ failOnWarnings: ["TUTTI_CHANGED_DATA"] });
+    await using context = createContext({ failOnWarnings: ["TUTTI_TRUNCATED_VALUES"] });
     const { append, read } = openTable();
     await append("select 19.99D as amount");
     const Amount = struct({ amount: t.int });
     expect(await read(Amount, { context })).toEqual([expect.stringMatching(/^\[warning-as-error\].*"amount"/)]);
     expect(await read(Amount)).toEqual(["19"]);
-    expect(warnings).toEqual([expect.stringContaining("TUTTI_CHANGED_DATA")]);
+    expect(warnings).toEqual([expect.stringContaining("TUTTI_TRUNCATED_VALUES")]);
   });
 });
 

@@ -3,7 +3,7 @@ import { createContext, struct, t, type Type } from "../../src/index.ts";
 import { collectWarnings } from "../collect-warnings.ts";
 
 const tutti = createContext();
-const strict = createContext({ failOnWarnings: ["TUTTI_CHANGED_DATA"] });
+const strict = createContext({ failOnWarnings: ["TUTTI_TRUNCATED_VALUES"] });
 afterAll(() => Promise.all([tutti.close(), strict.close()]));
 
 test.each<[string, string, Type<unknown>]>([
@@ -28,7 +28,7 @@ test.each<[string, string, Type<unknown>]>([
       .as(struct({ x: type.nullable() }))
       .collect();
   expect(await read(whole)).toHaveLength(2);
-  await expect(read(cut)).rejects.toMatchObject({ warningCode: "TUTTI_CHANGED_DATA" });
+  await expect(read(cut)).rejects.toMatchObject({ warningCode: "TUTTI_TRUNCATED_VALUES" });
 });
 
 test("a quotient of decimals can be declared as a double without a warning", async () => {
@@ -46,8 +46,16 @@ test("a cut value keeps its result, and the warning names the column", async () 
   });
 });
 
+test("a program that fails on changed data can still narrow a type", async () => {
+  await using own = createContext({ failOnWarnings: ["TUTTI_CHANGED_DATA"] });
+  const rows = own.createDataFrame([{ share: 1 / 3 }]).as(struct({ share: t.float }));
+  expect((await collectWarnings(() => rows.collect())).result).toEqual([{ share: expect.closeTo(1 / 3) as number }]);
+});
+
 test("a cut value also fails a context with threads", async () => {
-  await using threads = createContext({ threads: 2, failOnWarnings: ["TUTTI_CHANGED_DATA"] });
+  await using threads = createContext({ threads: 2, failOnWarnings: ["TUTTI_TRUNCATED_VALUES"] });
   const rows = threads.sparkSql("select id / 2 as x from range(4)").as(struct({ x: t.int.nullable() }));
-  await expect(rows.toRdd().then((rdd) => rdd.count())).rejects.toMatchObject({ warningCode: "TUTTI_CHANGED_DATA" });
+  await expect(rows.toRdd().then((rdd) => rdd.count())).rejects.toMatchObject({
+    warningCode: "TUTTI_TRUNCATED_VALUES",
+  });
 });
