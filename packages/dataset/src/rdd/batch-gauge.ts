@@ -52,35 +52,3 @@ export function* inBatches(rows: Iterable<unknown>): Generator<readonly unknown[
   }
   yield batch;
 }
-
-/**
- * Reads the result of a user's function a batch ahead, because a generator may change a row after it has yielded it, or share a regular
- * expression with other calls. So a generator of ordinary length runs to its end before any other code.
- */
-export function readAhead(rows: Iterable<unknown>, gauge: BatchGauge): Iterable<unknown> {
-  if (Array.isArray(rows)) return rows;
-  const iterator = rows[Symbol.iterator]();
-  const batch: unknown[] = [];
-  return fill(batch, iterator, gauge) ? readRest(batch, iterator, gauge) : batch;
-}
-
-/** Returns true if the batch is full, and false at the end of the iterator. */
-function fill(batch: unknown[], iterator: Iterator<unknown>, gauge: BatchGauge): boolean {
-  gauge.reset();
-  for (let next = iterator.next(); next.done !== true; next = iterator.next()) {
-    batch.push(next.value);
-    if (gauge.isFullWith(next.value)) return true;
-  }
-  return false;
-}
-
-function* readRest(batch: unknown[], iterator: Iterator<unknown>, gauge: BatchGauge): Generator<unknown> {
-  try {
-    // The generator may still work on its last row.
-    do yield* batch.splice(0, batch.length - 1);
-    while (fill(batch, iterator, gauge));
-    yield* batch;
-  } finally {
-    iterator.return?.();
-  }
-}

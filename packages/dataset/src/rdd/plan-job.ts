@@ -338,7 +338,7 @@ class Planner {
       case "map":
       case "filter":
       case "flatMap": {
-        const step: Step = { kind: node.kind, fn: stage.closure(node.fn) };
+        const step: Step = { kind: node.kind, fn: stage.closure(node.fn), ...(node.isLazy && { isLazy: true }) };
         return () => step;
       }
       case "mapPartitions": {

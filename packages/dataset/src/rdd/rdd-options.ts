@@ -1,6 +1,5 @@
-import { kinds } from "@tutti/stdx";
+import { kinds, warnOnce } from "@tutti/stdx";
 import { checkPartitionCount } from "../base/check-argument.ts";
-import { invalidArgument } from "../base/dataset-error.ts";
 import { shorten } from "../base/shorten.ts";
 import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
 import type { ActionOptions, Actions, RddCollectOptions } from "./actions.ts";
@@ -35,7 +34,9 @@ export function checkSaveOptions(caller: string, given: RddSaveOptions | undefin
   const options = checkSaveNames(caller, given);
   const { compression = "none" } = options;
   if (["none", "gzip", "zstd"].includes(compression)) return options;
-  throw invalidArgument(`${caller}: compression must be one of "none", "gzip", "zstd", got ${shorten(compression)}`);
+  const rule = `compression must be one of "none", "gzip", "zstd", got ${shorten(compression)}`;
+  warnOnce("TUTTI_IGNORED_OPTION", `${caller}: ${rule}; the files are not compressed`);
+  return { ...options, compression: "none" };
 }
 
 export const checkSampleOptions: OptionChecker<SampleOptions> = optionChecker<SampleOptions>(

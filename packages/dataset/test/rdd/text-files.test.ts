@@ -3,6 +3,7 @@ import { gunzipSync, zstdDecompressSync } from "node:zlib";
 import { scratchFolder } from "@tutti/testkit";
 import { afterAll, expect, test } from "vitest";
 import { createContext } from "../../src/index.ts";
+import { collectWarnings } from "../collect-warnings.ts";
 
 const tutti = createContext({ failOnWarnings: ["TUTTI_UNPRINTABLE_ROW"] });
 afterAll(() => tutti.close());
@@ -19,9 +20,12 @@ test.each([
   expect(await tutti.textFile(folder).count()).toBe(5000);
 });
 
-test("an unknown compression is rejected", async () => {
-  const saving = tutti.range(1).saveAsTextFile(`${scratchFolder()}/out`, { compression: "snappy" as never });
-  await expect(saving).rejects.toThrow('compression must be one of "none", "gzip", "zstd"');
+test("an unknown compression is ignored with a warning", async () => {
+  const folder = `${scratchFolder()}/out`;
+  const rows = tutti.range(1, { partitionCount: 1 });
+  const { warnings } = await collectWarnings(() => rows.saveAsTextFile(folder, { compression: "snappy" as never }));
+  expect(warnings).toEqual([expect.stringContaining('compression must be one of "none", "gzip", "zstd"')]);
+  expect(readFileSync(`${folder}/part-00000`, "utf8")).toBe("0\n");
 });
 
 test("the error for a bad line names its file, and keeps its cause", async () => {
