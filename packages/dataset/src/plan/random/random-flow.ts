@@ -71,7 +71,7 @@ export class RandomFlow {
     const isUnion = isUnionAll(node) && !hasTrait(node, "state");
     const mayUnite = isUnion || node.kind === "sql";
     const repeated = unite([...parts.map((part) => part.repeated), mayUnite ? none : new Set(met)]);
-    const selecting = isUnion ? inSeveral(parts.map((part) => part.selecting)) : own.selecting;
+    const selecting = isUnion ? selectingInUnion(node, parts) : own.selecting;
     for (const draw of [...met, ...repeated]) if (selecting.has(draw)) this.shared.add(draw);
     const independent = mayUnite ? met.filter((draw) => !selecting.has(draw)) : [];
     if (node.kind === "project" && node.fixes !== undefined) this.#fix(node, node.fixes, own);
@@ -110,6 +110,14 @@ export class RandomFlow {
 
 function inSeveral(all: readonly Draws[]): Draws {
   return new Set([...unite(all)].filter((draw) => all.filter((draws) => draws.has(draw)).length > 1));
+}
+
+/** Returns the draws by which several operands select rows. A union of one frame with itself is a series of independent samples. */
+function selectingInUnion(union: ResolvedPlan, parts: readonly Flow[]): Draws {
+  const nodes = new Set([union]);
+  for (const node of nodes) if (isUnionAll(node)) for (const input of inputsOf(node)) nodes.add(input);
+  const operands = [...nodes].filter((node) => !isUnionAll(node));
+  return operands.length === 1 ? none : inSeveral(parts.map((part) => part.selecting));
 }
 
 /** Returns the influence of a node's inputs, with the columns of all of them in a row. */

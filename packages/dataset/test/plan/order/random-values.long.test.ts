@@ -91,6 +91,13 @@ test.each<Use>([
       return both.join(both.select("key"), "key");
     },
   ],
+  [
+    "a union of one sample with itself",
+    (rows) => {
+      const sample = rows.orderBy("key").limit(500);
+      return sample.union(sample).union(sample).union(sample);
+    },
+  ],
   ["a union in the engine's SQL", (rows) => tutti.sql`select * from ${rows} union all select * from ${rows}`],
   [
     "two uses of a column",
