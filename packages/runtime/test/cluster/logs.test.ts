@@ -1,3 +1,4 @@
+import { execFileSync, spawn } from "node:child_process";
 import { renameSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { collectWarnings, scratchFolder } from "@tutti/testkit";
@@ -64,6 +65,25 @@ test("an event log that is deleted or rotated continues under its name", () => {
   writeFileSync(file, "");
   log.write("deposed", {});
   expect([eventsIn(`${file}.1`), eventsIn(file)]).toEqual([["elected"], ["deposed"]]);
+});
+
+test("an event log keeps its file if the working directory changes", () => {
+  const file = newFile();
+  const home = process.cwd();
+  onTestFinished(() => process.chdir(home));
+  process.chdir(path.dirname(file));
+  const log = openEventLog(path.basename(file), expect.unreachable);
+  onTestFinished(() => log.close());
+  process.chdir(scratchFolder());
+  log.write("elected", {});
+  expect(eventsIn(file)).toEqual(["elected"]);
+});
+
+test.runIf(process.platform !== "win32")("the events of a pipe can be read", () => {
+  const file = newFile();
+  execFileSync("mkfifo", [file]);
+  spawn("sh", ["-c", `echo '{"event":"elected"}' > "$0"`, file]);
+  expect(eventsIn(file)).toEqual(["elected"]);
 });
 
 test("an event log whose directory is deleted warns once", () => {

@@ -1,3 +1,4 @@
+import { statSync } from "node:fs";
 import { messageOf } from "@tutti/stdx";
 import { RuntimeError } from "../../runtime-error.ts";
 import { createEventCounts } from "../web/metrics.ts";
@@ -43,6 +44,8 @@ export function openEventLog(path: string | undefined, warn: (problem: string) =
     if (path === undefined) return;
     file?.recheckEnd();
     try {
+      // The read of a pipe would wait for this master's own output.
+      if (statSync(path, { throwIfNoEntry: false })?.isFIFO() === true) return;
       const lines = readLines(path);
       recent = new RecentLines(linesMax);
       counts = createEventCounts();

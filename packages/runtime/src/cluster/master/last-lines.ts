@@ -1,4 +1,4 @@
-import { closeSync, fstatSync, openSync, readSync } from "node:fs";
+import { closeSync, fstatSync, openSync, readFileSync, readSync } from "node:fs";
 
 const chunkBytes = 1024 * 1024;
 const newline = 0x0a;
@@ -10,6 +10,8 @@ const lineBytesMax = 16 * chunkBytes;
 export function readLastLines(path: string, countMax: number): string[] {
   const file = openSync(path, "r");
   try {
+    // A pipe has no end to start from.
+    if (fstatSync(file).isFIFO()) return readFileSync(file, "utf8").split("\n").filter(Boolean).slice(-countMax);
     const lines: string[] = [];
     /** The bytes of the line whose start is not read yet. undefined: that line is too long. */
     let rest: Buffer | undefined = Buffer.alloc(0);

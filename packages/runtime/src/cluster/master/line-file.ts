@@ -1,4 +1,5 @@
 import { closeSync, fstatSync, openSync, readSync, statSync, writeFileSync } from "node:fs";
+import { resolve } from "node:path";
 
 const newline = 0x0a;
 
@@ -10,7 +11,7 @@ export class LineFile {
   #mayBeTorn = true;
 
   constructor(path: string) {
-    this.#path = path;
+    this.#path = resolve(path);
     this.#file = openSync(path, "a");
   }
 
