@@ -28,6 +28,7 @@ import { findJson } from "./json/json-scan.ts";
 import { warnOfRoundedIntegers } from "./late-integers.ts";
 import { reportMalformed, reportNulled } from "./malformed-rows.ts";
 import { needsAdvice } from "./needs-advice.ts";
+import { warnOfFractions } from "./warn-of-fractions.ts";
 import { findParquet } from "./parquet/parquet-scan.ts";
 import { withDeclaredNulls } from "./partition-columns.ts";
 import type { FoundColumn, FoundFormat, FoundScan, ScanFile, ScanTools } from "./scan-format.ts";
@@ -74,6 +75,7 @@ export async function findScan(scan: ScanNode, found: readonly FoundFile[], tool
   try {
     const format = await findFormat(scan, files, tools);
     checkTypedNames(scan, format);
+    warnOfFractions(scan, format);
     const strings = needsAdvice(scan, format)
       ? (await import("./scan-advice.ts")).adviseOnScan(scan, format)
       : format.strings;

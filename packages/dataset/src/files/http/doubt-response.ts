@@ -35,7 +35,12 @@ export async function warnOfPage(url: string, reader: FileReader): Promise<void>
   } finally {
     await reader.close();
   }
-  if (pageStart.test(head.toString()) && !hasEnding(url, /\.x?html?$/i))
+  warnOfPageStart(url, head);
+}
+
+/** The same for the first bytes of a file. */
+export function warnOfPageStart(url: string, head: Buffer): void {
+  if (pageStart.test(head.toString("utf8", 0, headBytes)) && !hasEnding(url, /\.x?html?$/i))
     warn(
       url,
       "the server has sent an HTML page, such as that of a login or an error, which is read in place of the file",

@@ -1,10 +1,11 @@
 import { throwIfAborted } from "../../base/aborted.ts";
 import { createPacer } from "../../base/create-pacer.ts";
+import { invalidArgument } from "../../base/dataset-error.ts";
 import { objectBuilder } from "../../base/object-builder.ts";
 import { distinctNames } from "../csv/sniff-csv.ts";
 import { findStringWarnings } from "../text/string-columns.ts";
 import { warnAt } from "../text/warn-at.ts";
-import { plainFormat } from "../../plan/codecs/text-format.ts";
+import { plainFormat, swapsIsoDates } from "../../plan/codecs/text-format.ts";
 import {
   isMoment,
   isNumeric,
@@ -20,7 +21,7 @@ import type { PackedRows, SheetRow } from "./packed-cells.ts";
 import type { Warn } from "./read-sheet.ts";
 import { defaultBytesMax, loadSheet } from "./sheet-rows.ts";
 import { layoutHint, mayHaveOddRows, warnOfLayout } from "../text/odd-rows.ts";
-import { nullValuesOf, typedColumn } from "../../plan/plan-node.ts";
+import { nullValuesOf, typedColumn, type ScanNode } from "../../plan/plan-node.ts";
 import { warnOfMissingHeader } from "../text/missing-header.ts";
 
 /** Number of first rows, and of last rows, among which totals are looked for. */
@@ -89,7 +90,9 @@ export const openSheet: RowFormat["open"] = async (file, scan) => {
         ? declared?.[index]
         : declared?.find((field) => field.name.toLowerCase() === name.toLowerCase())),
   );
+  const checkPattern = createPatternCheck(options);
   const spelled = (text: string, kind: CellKind | undefined, field: Field | undefined): string => {
+    if (field !== undefined && (kind === "date" || kind === "timestampNtz")) checkPattern(field.type);
     if (field === undefined || (kind !== "long" && kind !== "double")) return text;
     if (isMoment(field.type))
       warn(
@@ -126,6 +129,22 @@ export const openSheet: RowFormat["open"] = async (file, scan) => {
     },
   };
 };
+
+/**
+ * Returns a function that throws if a date of the sheet cannot be read as a declared type. Such a date reaches the parser in the form of
+ * ISO 8601, so the pattern for the strings of its column reads it, too.
+ */
+function createPatternCheck(options: ScanNode["options"]): (type: DataType) => void {
+  const swapping = ["dateFormat", "timestampFormat"].filter(
+    (name) => Boolean(options[name]) && swapsIsoDates(String(options[name])),
+  );
+  return (type) => {
+    const name = type.kind === "date" ? "dateFormat" : "timestampFormat";
+    if (!isMoment(type) || !swapping.includes(name)) return;
+    const what = `${name} ${JSON.stringify(options[name])} would swap the days and months of the sheet's own dates`;
+    throw invalidArgument(`${what}; remove the option, and convert such strings with toDate`);
+  };
+}
 
 /** Describes booleans among other cells, and numbers among dates. The rule for strings misses them. undefined: there are none. */
 function mixtureOf(kinds: readonly CellKind[]): string | undefined {

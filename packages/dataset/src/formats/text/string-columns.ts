@@ -82,13 +82,15 @@ export function findStringWarnings(columns: readonly StringColumn[], reading: Re
     if (cause !== undefined) return warning(cause);
     const kind = majorityOf(texts);
     if (kind === undefined || (kind === "number" && !hasNumbers)) return [];
-    const spell = createSpeller(texts);
-    const { spelled = [], others = [] } = Object.groupBy(new Set(texts), (text) =>
-      spell(text.trim()) === kind ? "spelled" : "others",
-    );
     const what = `is read as a string; so is the whole column, although it has mostly ${kind}s`;
+    if (majorityOf(texts, spellingOf) !== kind)
+      return hasIdName(name) ? [] : warning(what, { hasManyGroups: true, suspect: { kind, texts } });
+    const { spelled = [], others = [] } = Object.groupBy(new Set(texts), (text) =>
+      spellingOf(text.trim()) === kind ? "spelled" : "others",
+    );
     const isAmbiguous =
-      spelled.some(hasSpacedSign) && majorityOf(texts.map((text) => (hasSpacedSign(text) ? "word" : text))) !== kind;
+      spelled.some(hasSpacedSign) &&
+      majorityOf(texts, (text) => (hasSpacedSign(text) ? "text" : spellingOf(text))) !== kind;
     const total = others.find((text) => spellingOf(text.trim()) === "total");
     if (total !== undefined)
       totals.push({
@@ -106,12 +108,7 @@ export function findStringWarnings(columns: readonly StringColumn[], reading: Re
         isAmbiguous,
         isShared: true,
       });
-    return warning(what, {
-      isAmbiguous,
-      isNamedAsId,
-      hasManyGroups: majorityOf(texts, spellingOf) !== kind,
-      suspect: { kind, texts },
-    });
+    return warning(what, { isAmbiguous, isNamedAsId, suspect: { kind, texts } });
   });
   raiseStringWarnings(totals);
   if (totals.length === 0) for (const table of tables) warnOfTotals(table, reading.format.decimal);

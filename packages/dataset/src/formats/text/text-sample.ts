@@ -2,6 +2,7 @@ import { isAscii } from "node:buffer";
 import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { hideSecrets } from "../../base/hide-secrets.ts";
+import { warnOfPageStart } from "../../files/http/doubt-response.ts";
 import { plainName } from "../../files/location.ts";
 import { chunkBytes, readRange } from "../../files/read-file.ts";
 import type { RemoteCopy } from "../../files/remote-copies.ts";
@@ -48,6 +49,8 @@ export async function readSample(
     (await readHead(path, bytesMax, remote && (() => remote.openRead(signal))));
   const other = otherFormatError(path, bytes);
   if (other !== undefined) throw other;
+  // A server may state the type of the file for its error page.
+  if (/^https?:/.test(path)) warnOfPageStart(path, bytes);
   const found =
     detectEncoding(bytes) ?? (isTolerant && isMostlyUtf8(bytes) ? { encoding: "utf-8", markBytes: 0 } : undefined);
   const isMarked = (found?.markBytes ?? 0) > 0;

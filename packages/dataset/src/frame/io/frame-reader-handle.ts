@@ -1,7 +1,7 @@
 import { fileURLToPath } from "node:url";
 import { routeWarnings } from "../../base/context-warnings.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
-import { swapsIsoDates, textFormatOf } from "../../plan/codecs/text-format.ts";
+import { textFormatOf } from "../../plan/codecs/text-format.ts";
 import type { FileFormat } from "../../plan/plan-node.ts";
 import type { Schema } from "../../plan/data-type.ts";
 import { shorten } from "../../base/shorten.ts";
@@ -136,7 +136,7 @@ const tableOptions: Readonly<Record<string, OptionCheck>> = {
 
 /** The dates of a sheet reach the parser in the form of ISO 8601, so such a pattern would swap their days and months. */
 const sheetPattern: OptionCheck = [
-  (value) => text[0](value) && !swapsIsoDates(String(value)),
+  (value) => text[0](value) && !/^(?:[yu]+|%Y)-(?:d|%-?d)/.test(String(value)),
   "a pattern that does not start with year-day (convert such strings with toDate)",
 ];
 

@@ -102,14 +102,11 @@ test("beside a pattern, an impossible date is malformed, and a query can drop it
 test.each([
   ["1,5", "1.200", { decimal: "," }],
   ["1.200,5", "2.25", { decimal: ",", thousands: "." }],
-])(
-  "after %j, the value %j keeps its column a string, because the reader rejects it",
-  async (first, second, options) => {
-    const { result, warnings } = await collectWarnings(() => csv(`k;v\na;${first}\nb;${second}\n`, options).collect());
-    expect(result.map(({ v }) => v)).toEqual([first, second]);
-    expect(warnings.join()).toContain(`"${second}" is read as a string`);
-  },
-);
+])("after %j, the value %j fails only a query that reads its row", async (first, second, options) => {
+  const frame = csv(`k;v\na;${first}\nb;${second}\n`, options);
+  expect(await frame.limit(1).collect()).toEqual([{ k: "a", v: expect.any(Number) as number }]);
+  await expect(frame.collect()).rejects.toMatchObject({ code: "invalid-cast" });
+});
 
 test.each([
   ["14.132.602", "1.588.079.095"],
@@ -129,6 +126,25 @@ test("a column of IP addresses causes no warning, and one of long numbers has a 
   await using own = createContext({ failOnWarnings: ["TUTTI_GUESSED_DATA", "TUTTI_GROUPED_DIGITS"] });
   const ids = own.read.csv(Buffer.from("k;v\na;1.023.456.789\nb;1.098.765.432\n"));
   await expect(ids.collect()).rejects.toMatchObject({ warningCode: "TUTTI_GROUPED_DIGITS" });
+});
+
+test.each([
+  ["1001", "1002", "1003", "1.234.567.890"],
+  ["1.234.567.890", "2.234.567.890", "Total", "3.234.567.890"],
+])("values with many groups cause no warning about guessed data: %s, %s, %s", async (...values) => {
+  await using own = createContext({ failOnWarnings: ["TUTTI_GUESSED_DATA"] });
+  const rows = own.read.csv(Buffer.from(`k;v\n${values.map((value) => `a;${value}\n`).join("")}`));
+  expect((await collectWarnings(() => rows.collect())).result).toHaveLength(4);
+});
+
+test("a declared number warns if the option thousands removes the point of a fraction", async () => {
+  const read = (value: string) =>
+    collectWarnings(() => csv(`k;v\na;${value}\n`, { decimal: ",", thousands: ".", types: { v: t.long } }).collect());
+  expect(await read("0.123")).toEqual({
+    result: [{ k: "a", v: 123n }],
+    warnings: [expect.stringContaining('"0.123" is read as 123')],
+  });
+  for (const value of ["001.250", "0.000", "10.123"]) expect((await read(value)).warnings).toEqual([]);
 });
 
 test("after decimal commas, a point that cannot separate thousands is a decimal point", async () => {

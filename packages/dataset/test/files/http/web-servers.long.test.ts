@@ -410,6 +410,13 @@ test.each([
   }
 });
 
+test("a page with a size and the type of CSV causes a warning", async () => {
+  const url = `${await serve(ranges(page, { "content-type": "text/csv" }))}/sales.csv`;
+  await using strict = createContext({ failOnWarnings: ["TUTTI_UNCLEAR_RESPONSE"] });
+  const rows = strict.read.csv(url);
+  for (const _ of [1, 2]) await expect(rows.count()).rejects.toMatchObject({ warningCode: "TUTTI_UNCLEAR_RESPONSE" });
+});
+
 test.each([
   ["a.csv", chunked(Buffer.from("id\n1\n"))],
   ["a.php", ranges(Buffer.from("id\n1\n"), html)],

@@ -193,7 +193,7 @@ test("unescapedQuotes reads a value of 20 MB", async () => {
   expect(rows.map((row) => row.replace(long, "long"))).toEqual(["a|b", 'long|a "b" c', 'long "b" c|d']);
 });
 
-test.each(["yyyy-dd-MM", "yyyy'-'dd'-'MM", "[yyyy-dd-MM]", "yyyy-d-M HH:mm:ss", "%Y-%d-%m", "%Y-%-d-%m %H:%M:%S"])(
+test.each(["yyyy-dd-MM", "yyyy-d-M HH:mm:ss", "yyyy-dd-MM HH:mm", "%Y-%d-%m", "%Y-%-d-%m %H:%M:%S"])(
   "a sheet rejects the pattern %s, which would swap the days and months of its own dates",
   (pattern) => {
     for (const name of ["dateFormat", "timestampFormat"])
@@ -201,6 +201,19 @@ test.each(["yyyy-dd-MM", "yyyy'-'dd'-'MM", "[yyyy-dd-MM]", "yyyy-d-M HH:mm:ss", 
   },
 );
 
-test.each(["yyyy-MM-dd", "yyyy/dd/MM", "yyyy-dd-MMM", "%Y-%m-%d"])("a sheet accepts the pattern %s", (dateFormat) => {
+test.each(["yyyy'-'dd'-'MM", "[yyyy-dd-MM]"])(
+  "a sheet takes the pattern %s only if it has no dates",
+  async (dateFormat) => {
+    const read = async (value: string) => {
+      const book = await tutti.sparkSql(`select ${value} as day`).write.toBuffer("excel");
+      const [row] = await tutti.read.excel(book, { dateFormat, types: { day: t.plainDate } }).collect();
+      return String(row?.["day"]);
+    };
+    expect(await read("'2024-03-04'")).toBe("2024-04-03");
+    await expect(read("date'2024-03-04'")).rejects.toThrow("would swap");
+  },
+);
+
+test.each(["yyyy-MM-dd", "yyyy/dd/MM", "%Y-%m-%d"])("a sheet accepts the pattern %s", (dateFormat) => {
   expect(() => tutti.read.excel("a.xlsx", { dateFormat })).not.toThrow();
 });
