@@ -30,8 +30,8 @@ function storedNamesOf(metadata: Metadata): StoredName {
 
 /**
  * Returns metadata under which the files of a version keep their values in the columns that a stream declares. A column has its latest
- * form if that loses nothing. Otherwise it has its earlier one, if the stream declares that. If neither fits, it has the latest form,
- * with a warning, because a dropped and an added column look like a rename. Throws if the latest version lacks the column.
+ * form if that loses nothing. Otherwise it has its earlier one, if the stream declares that. Throws if neither fits, and the column
+ * was renamed or removed. After another change it has the latest form, with a warning, because its values may still be right.
  */
 export function metadataToRead(history: SchemaHistory, declared: Schema | undefined): Metadata {
   const { root, version, earlier, latest } = history;
@@ -55,7 +55,8 @@ export function metadataToRead(history: SchemaHistory, declared: Schema | undefi
       );
     const change = `${column} of ${root} has changed since version ${version}, which the stream has not read`;
     const remedy = `first run the stream with the columns of that version (${listed}) until it reaches the change, and then with the new ones`;
-    if (current === undefined) throw new DatasetError("schema-mismatch", `${change}; ${remedy}`);
+    if (current === undefined || (old === undefined && isRenamed(current, { before, now }, names)))
+      throw new DatasetError("schema-mismatch", `${change}; ${remedy}`);
     warnOnce("TUTTI_STREAM_GAP", `${change}, so its rows may lose values; to keep them, ${remedy}`);
     return current;
   };
@@ -67,12 +68,18 @@ export function metadataToRead(history: SchemaHistory, declared: Schema | undefi
 
 type StoredNames = Readonly<Record<"from" | "to", StoredName>>;
 
-/** True if a field was only added, widened, or renamed by column mapping. `before` and `now` are the fields of its parent. */
-function keepsField(
-  field: DeltaField,
-  { before, now }: Readonly<Record<"before" | "now", readonly DeltaField[]>>,
-  names: StoredNames,
-): boolean {
+/** The fields of a table or a struct in both versions. */
+type Siblings = Readonly<Record<"before" | "now", readonly DeltaField[]>>;
+
+/** True if a new field has the position and the type of one that is gone. */
+function isRenamed(field: DeltaField, { before, now }: Siblings, names: StoredNames): boolean {
+  const old = before[now.indexOf(field)];
+  if (old === undefined || now.some((one) => names.to(one) === names.from(old))) return false;
+  return keepsType(old.type, field.type, names);
+}
+
+/** True if a field was only added, widened, or renamed by column mapping. */
+function keepsField(field: DeltaField, { before, now }: Siblings, names: StoredNames): boolean {
   const old = before.find((one) => names.from(one) === names.to(field));
   if (old !== undefined) return keepsType(old.type, field.type, names);
   // If another field is gone, the new one may have its values under a new name.

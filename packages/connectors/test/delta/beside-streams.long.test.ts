@@ -53,24 +53,34 @@ describe("a stream on a table whose columns change", () => {
   test.each([
     ["is renamed", "20 as amount", { amount: t.int }, "1 as cents", { cents: t.int.nullable() }, "2:20"],
     ["is narrowed", "19.99D as amount", { amount: t.double }, "1 as amount", { amount: t.int }, "2:19.99"],
-  ])(
-    "reports a gap if an unread column %s; its remedy loses no row",
-    async (_name, old, before, changed, after, row) => {
-      await using context = createContext({ failOnWarnings: ["TUTTI_STREAM_GAP"] });
-      const { append, replace, read } = openTable();
-      const [first, second] = [before, after].map((fields) => struct({ id: t.int, ...fields }) as Struct<Shape>);
-      await append(`select 1 as id, ${old}`);
-      await read(first!);
-      await append(`select 2 as id, ${old}`);
-      await replace(`select 0 as id, ${changed}`);
-      await append(`select 3 as id, ${changed}`);
-      expect(await read(second!, { context })).toEqual([
-        expect.stringMatching(/^\[warning-as-error\].*column "(cents|amount)" .* since version 1.*first run/),
-      ]);
-      const rows = [...(await read(first!)), ...(await read(second!))];
-      expect(rows.filter((one) => !one.startsWith("[unknown-column]"))).toEqual([row, "3:1"]);
-    },
-  );
+  ])("can stop if an unread column %s; its remedy loses no row", async (_name, old, before, changed, after, row) => {
+    await using context = createContext({ failOnWarnings: ["TUTTI_STREAM_GAP"] });
+    const { append, replace, read } = openTable();
+    const [first, second] = [before, after].map((fields) => struct({ id: t.int, ...fields }) as Struct<Shape>);
+    await append(`select 1 as id, ${old}`);
+    await read(first!);
+    await append(`select 2 as id, ${old}`);
+    await replace(`select 0 as id, ${changed}`);
+    await append(`select 3 as id, ${changed}`);
+    expect(await read(second!, { context })).toEqual([
+      expect.stringMatching(
+        /^\[(warning-as-error|schema-mismatch)\].*column "(cents|amount)" .* since version 1.*first run/,
+      ),
+    ]);
+    const rows = [...(await read(first!)), ...(await read(second!))];
+    expect(rows.filter((one) => !one.startsWith("[unknown-column]"))).toEqual([row, "3:1"]);
+  });
+
+  test("fails instead of reading a renamed column as NULL", async () => {
+    const { append, replace, read } = openTable();
+    await append("select 1 as id, 10 as amount");
+    await read(struct({ id: t.int }));
+    await append("select 2 as id, 20 as amount");
+    await replace("select 0 as id, 1 as cents");
+    expect(await read(struct({ id: t.int, cents: t.int.nullable() }))).toEqual([
+      expect.stringMatching(/^\[schema-mismatch\].*column "cents"/),
+    ]);
+  });
 
   test("continues with a warning if a column is dropped and another one added", async () => {
     const { append, replace, read } = openTable();
@@ -104,13 +114,13 @@ describe("a stream on a table whose columns change", () => {
   });
 
   test("warns of a value that its declared type cuts", async () => {
-    await using context = createContext({ failOnWarnings: ["TUTTI_TRUNCATED_VALUES"] });
+    await using context = createContext({ failOnWarnings: ["TUTTI_CHANGED_DATA"] });
     const { append, read } = openTable();
     await append("select 19.99D as amount");
     const Amount = struct({ amount: t.int });
     expect(await read(Amount, { context })).toEqual([expect.stringMatching(/^\[warning-as-error\].*"amount"/)]);
     expect(await read(Amount)).toEqual(["19"]);
-    expect(warnings).toEqual([expect.stringContaining("TUTTI_TRUNCATED_VALUES")]);
+    expect(warnings).toEqual([expect.stringContaining("TUTTI_CHANGED_DATA")]);
   });
 });
 

@@ -3,7 +3,7 @@ import { createContext, struct, t, type Type } from "../../src/index.ts";
 import { collectWarnings } from "../collect-warnings.ts";
 
 const tutti = createContext();
-const strict = createContext({ failOnWarnings: ["TUTTI_TRUNCATED_VALUES"] });
+const strict = createContext({ failOnWarnings: ["TUTTI_CHANGED_DATA"] });
 afterAll(() => Promise.all([tutti.close(), strict.close()]));
 
 test.each<[string, string, Type<unknown>]>([
@@ -14,7 +14,7 @@ test.each<[string, string, Type<unknown>]>([
   ["'19.99'", "'19.999'", t.decimal(9, 2)],
   ["cast(19 as decimal(20, 0))", "cast(9007199254740993 as decimal(20, 0))", t.double],
   ["19.99D", "1e-20D", t.decimal(38, 18)],
-  ["21.7D", "21.700000001D", t.float],
+  ["21L", "16777217L", t.float],
   ["9007199254740992L", "9007199254740993L", t.double],
   ["timestamp'2024-01-01'", "timestamp'2024-01-01 10:00:00'", t.date],
   ["'2024-01-01'", "'2024-01-01 10:00:00'", t.date],
@@ -28,7 +28,7 @@ test.each<[string, string, Type<unknown>]>([
       .as(struct({ x: type.nullable() }))
       .collect();
   expect(await read(whole)).toHaveLength(2);
-  await expect(read(cut)).rejects.toMatchObject({ warningCode: "TUTTI_TRUNCATED_VALUES" });
+  await expect(read(cut)).rejects.toMatchObject({ warningCode: "TUTTI_CHANGED_DATA" });
 });
 
 test("a quotient of decimals can be declared as a double without a warning", async () => {
@@ -46,16 +46,13 @@ test("a cut value keeps its result, and the warning names the column", async () 
   });
 });
 
-test("a program that fails on changed data can still narrow a type", async () => {
-  await using own = createContext({ failOnWarnings: ["TUTTI_CHANGED_DATA"] });
-  const rows = own.createDataFrame([{ share: 1 / 3 }]).as(struct({ share: t.float }));
-  expect((await collectWarnings(() => rows.collect())).result).toEqual([{ share: expect.closeTo(1 / 3) as number }]);
+test("a fraction can be declared as a float without a warning", async () => {
+  const rows = strict.createDataFrame([{ share: 1 / 3 }]).as(struct({ share: t.float }));
+  expect(await rows.collect()).toEqual([{ share: expect.closeTo(1 / 3) as number }]);
 });
 
 test("a cut value also fails a context with threads", async () => {
-  await using threads = createContext({ threads: 2, failOnWarnings: ["TUTTI_TRUNCATED_VALUES"] });
+  await using threads = createContext({ threads: 2, failOnWarnings: ["TUTTI_CHANGED_DATA"] });
   const rows = threads.sparkSql("select id / 2 as x from range(4)").as(struct({ x: t.int.nullable() }));
-  await expect(rows.toRdd().then((rdd) => rdd.count())).rejects.toMatchObject({
-    warningCode: "TUTTI_TRUNCATED_VALUES",
-  });
+  await expect(rows.toRdd().then((rdd) => rdd.count())).rejects.toMatchObject({ warningCode: "TUTTI_CHANGED_DATA" });
 });

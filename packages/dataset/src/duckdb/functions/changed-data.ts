@@ -12,7 +12,7 @@ export const changedDataCall: string = `/*${changedDataId}*/concat(`;
 
 /**
  * Returns a function for statements that takes a condition and a message, and returns true. If the condition holds, the current query
- * gets the warning `TUTTI_TRUNCATED_VALUES`, once for each message.
+ * gets the warning `TUTTI_CHANGED_DATA`, once for each message.
  */
 export function changedDataFunction(): JsFunction {
   // Calls from the engine have no asynchronous context.
@@ -22,7 +22,7 @@ export function changedDataFunction(): JsFunction {
     signature: { id: changedDataId, name: "changed_data", params: [booleanType, stringType], result: booleanType },
     fn(isChanged, message) {
       if (isChanged !== true || reported.has(message)) return true;
-      withWarningSink(sink, () => warnOnce("TUTTI_TRUNCATED_VALUES", String(message)));
+      withWarningSink(sink, () => warnOnce("TUTTI_CHANGED_DATA", String(message)));
       reported.add(message);
       return true;
     },

@@ -49,8 +49,7 @@ const doubleDigits = 15;
  */
 function cutCondition(sql: string, from: DataType, to: DataType): string | undefined {
   if (from.kind === "string") {
-    const finer =
-      to.kind === "date" ? timestampNtzType : ["decimal", "float"].includes(to.kind) ? doubleType : undefined;
+    const finer = to.kind === "date" ? timestampNtzType : to.kind === "decimal" ? doubleType : undefined;
     return finer && cutCondition(`TRY_CAST(${sql} AS ${sqlType(finer)})`, finer, to);
   }
   if (!mayCut(from, to)) return undefined;
@@ -60,16 +59,14 @@ function cutCondition(sql: string, from: DataType, to: DataType): string | undef
     return `(abs(round((${sql})::DOUBLE, ${to.scale}) - ${sql}) > abs(${sql}) * ${tolerance})`;
   }
   const value = compileCast(sql, { from, to, isTry: true });
-  // 21.7 fits a float, because the nearest float is printed as 21.7.
-  const printedDiffers = `TRY_CAST((${value})::VARCHAR AS ${sqlType(from)}) <> ${sql}`;
-  if (from.kind === "decimal" && isFloating(to)) return `(${printedDiffers})`;
-  const differs = `${compileCast(value, { from: to, to: from, isTry: true })} <> ${sql}`;
-  return from.kind === "double" && to.kind === "float" ? `(${differs} AND ${printedDiffers})` : `(${differs})`;
+  if (from.kind === "decimal" && isFloating(to)) return `(TRY_CAST((${value})::VARCHAR AS ${sqlType(from)}) <> ${sql})`;
+  return `(${compileCast(value, { from: to, to: from, isTry: true })} <> ${sql})`;
 }
 
 function mayCut(from: DataType, to: DataType): boolean {
   if (from.kind === "timestamp" || from.kind === "timestampNtz") return to.kind === "date" || isIntegral(to);
-  // A program that declares a fraction as a double asks for the nearest one. Long integers may be ids.
+  // A program that declares a fraction as a double or a float asks for the nearest one. Long integers may be ids.
+  if (to.kind === "float" && (from.kind === "double" || (from.kind === "decimal" && from.scale > 0))) return false;
   if (from.kind === "decimal" && to.kind === "double") return from.scale === 0 && from.precision > doubleDigits;
   // A cast between integers fails if the value does not fit.
   if (isIntegral(from) && (isIntegral(to) || to.kind === "decimal")) return false;
