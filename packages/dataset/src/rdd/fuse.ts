@@ -2,7 +2,7 @@ import type { AnyFunction } from "@tutti/runtime";
 import { DatasetError } from "../base/dataset-error.ts";
 import { shorten } from "../base/shorten.ts";
 import type { Copier } from "../plan/value-copier.ts";
-import { BatchGauge } from "./batch-gauge.ts";
+import { BatchGauge, readAhead } from "./batch-gauge.ts";
 import { elementError } from "./element-error.ts";
 import { isComposite } from "./key.ts";
 import type { Combine, KeyedTable } from "./shuffle/keyed-table.ts";
@@ -43,8 +43,8 @@ export function createLoop(parts: LoopParts): Loop {
 /** A loop also pauses after this many rows of `flatMap`, so that its job can end even if later steps drop them all. */
 const turnsMax = 256 * 1024;
 
-/** A generated loop that gets its sink with each call. `gauge` measures the rows for the sink. */
-type SharedLoop = (batch: readonly unknown[], sink: LoopSink, gauge: BatchGauge) => Generator<void>;
+/** A generated loop that gets its sink with each call. `gauge` measures the rows for the sink, and `ahead` those of iterators. */
+type SharedLoop = (batch: readonly unknown[], sink: LoopSink, gauge: BatchGauge, ahead: BatchGauge) => Generator<void>;
 
 /**
  * Generated loops of each stage by their steps. The tasks of a stage share closures in a thread, so later tasks reuse
@@ -61,7 +61,8 @@ export function generateLoop({ steps, closures, sink }: LoopParts): Loop | undef
   if (loop === undefined) return undefined;
   loops.set(name, loop);
   const gauge = new BatchGauge();
-  return (batch) => loop(batch, sink, gauge);
+  const ahead = new BatchGauge();
+  return (batch) => loop(batch, sink, gauge, ahead);
 }
 
 function compileLoop(
@@ -79,7 +80,7 @@ function compileLoop(
     throw thrown;
   }
   const fns = steps.map((step) => closures[step.fn]);
-  return make(fns, { elementError, listOf, pairError, isComposite });
+  return make(fns, { elementError, checkIterable, readAhead, pairError, isComposite });
 }
 
 function codeOf(steps: readonly ElementStep[], sinkKind: LoopSink["kind"]): string {
@@ -97,7 +98,7 @@ function codeOf(steps: readonly ElementStep[], sinkKind: LoopSink["kind"]): stri
         body += `const ${next} = f${index}(${value});\n`;
         break;
       case "flatMap":
-        body += `for (const ${next} of ${step.isLazy === true ? "" : "listOf"}(f${index}(${value}))) {\n`;
+        body += `for (const ${next} of readAhead(checkIterable(f${index}(${value})), ahead)) {\n`;
         body += `if (++turns === ${turnsMax}) { turns = 0; yield; ${sinkCode(sinkKind, next).resume ?? ""} }\n`;
         close += "}";
         break;
@@ -109,9 +110,9 @@ function codeOf(steps: readonly ElementStep[], sinkKind: LoopSink["kind"]): stri
   const { before, each, after, resume = "" } = sinkCode(sinkKind, value);
   const pause = mayGrow(steps, sinkKind) ? `if (gauge.isFullWith(${value})) { yield; ${resume} }` : "";
   return `"use strict";
-const { elementError, listOf, pairError, isComposite } = helpers;
+const { elementError, checkIterable, readAhead, pairError, isComposite } = helpers;
 ${steps.map((_, index) => `const f${index} = fns[${index}];`).join("\n")}
-return function* (batch, sink, gauge) {
+return function* (batch, sink, gauge, ahead) {
 gauge.reset();
 ${before}
 let index = 0, turns = 0;
@@ -183,16 +184,17 @@ else map.set(key, [key === 0 ? 0 : key, create === undefined ? pair[1] : create(
 /** Fallback without code generation, which interprets the steps. */
 export function chainLoop({ steps, closures, sink }: LoopParts): Loop {
   const gauge = mayGrow(steps, sink.kind) ? new BatchGauge() : undefined;
+  const ahead = new BatchGauge();
   const take = sinkCall(sink);
   let turns = 0;
   function* run(row: unknown, firstStep: number): Generator<void> {
     let value = row;
     for (let index = firstStep; index < steps.length; index += 1) {
-      const { kind, fn, isLazy } = steps[index] as ElementStep;
+      const { kind, fn } = steps[index] as ElementStep;
       const call = closures[fn] as Call;
       const made = call(value);
       if (kind === "flatMap") {
-        for (const one of isLazy === true ? (made as Iterable<unknown>) : listOf(made)) {
+        for (const one of readAhead(checkIterable(made), ahead)) {
           turns += 1;
           if (turns % turnsMax === 0) yield;
           yield* run(one, index + 1);
@@ -234,14 +236,6 @@ function sinkCall(sink: LoopSink): Call {
         sink.table.add(value[0], value[1], sink.combine);
       };
   }
-}
-
-/**
- * Returns the result of a flatMap function as an array. A generator must run to its end before any other step, because it may change a
- * row after it has yielded it, or share a regular expression with that step.
- */
-export function listOf(made: unknown): readonly unknown[] {
-  return Array.isArray(made) ? made : [...checkIterable(made)];
 }
 
 /** Returns the result of a flatMap function. A string is a list of characters, as in Spark. */

@@ -49,8 +49,6 @@ export type NarrowNode =
       readonly fn: AnyFunction;
       /** True if each resulting pair has the key of its input pair. */
       readonly keepsKeys?: true;
-      /** See `ElementStep.isLazy`. */
-      readonly isLazy?: true;
       /** Only for `mapPartitions`. */
       readonly summary?: Summary<AnyFunction>;
     }

@@ -32,9 +32,11 @@ export class PairTransformationsHandle extends TransformationsHandle {
 
   flatMapValues(fn: Call): this {
     checkFunction("flatMapValues", fn);
-    return this.#keepingKeys("flatMap", (element: unknown) => {
+    return this.#keepingKeys("flatMap", function* (element: unknown) {
       const pair = asPair(element);
-      return Array.from(fn(pair[1]) as Iterable<unknown>, (one) => [pair[0], one]);
+      const made = fn(pair[1]) as Iterable<unknown>;
+      // `Array.from` also takes array-like objects.
+      for (const one of Symbol.iterator in Object(made) ? made : Array.from(made)) yield [pair[0], one];
     });
   }
 
@@ -138,7 +140,7 @@ export class PairTransformationsHandle extends TransformationsHandle {
       })();
     });
     const groups = this.cogrouped(checkRdd(operation, other), checkPartitionOptions(operation, options));
-    return groups.derive({ kind: "flatMap", input: groups.lineage, fn: pairs, keepsKeys: true, isLazy: true });
+    return groups.#keepingKeys("flatMap", pairs);
   }
 
   #exchanged(

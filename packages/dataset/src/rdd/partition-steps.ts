@@ -5,7 +5,7 @@ import type { TaskContext, AnyFunction } from "@tutti/runtime";
 import { createPrng, mixSeed, warnOnce, type Prng } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import { rowCopier } from "../plan/value-copier.ts";
-import { checkIterable, listOf } from "./fuse.ts";
+import { checkIterable } from "./fuse.ts";
 import type { Branch, PartitionStep } from "./program.ts";
 import { openSummary } from "./partition-summary.ts";
 import { closureAt, rowsAt } from "./stage-access.ts";
@@ -86,7 +86,8 @@ function wholePartition(fn: WholeFunction, index: number): AwaitedOperator {
     },
     async end() {
       const made = await fn(all, index);
-      if (typeof made !== "object" || made === null || !(Symbol.asyncIterator in made)) return listOf(made);
+      if (typeof made !== "object" || made === null || !(Symbol.asyncIterator in made))
+        return Array.isArray(made) ? (made as unknown[]) : [...checkIterable(made)];
       return await gather(made as AsyncIterable<unknown>);
     },
   };

@@ -338,7 +338,7 @@ class Planner {
       case "map":
       case "filter":
       case "flatMap": {
-        const step: Step = { kind: node.kind, fn: stage.closure(node.fn), ...(node.isLazy && { isLazy: true }) };
+        const step: Step = { kind: node.kind, fn: stage.closure(node.fn) };
         return () => step;
       }
       case "mapPartitions": {

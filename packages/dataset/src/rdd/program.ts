@@ -75,8 +75,6 @@ export type Source =
 export interface ElementStep {
   readonly kind: "map" | "filter" | "flatMap";
   readonly fn: number;
-  /** True if later steps may run while the iterator of `flatMap` is read. */
-  readonly isLazy?: true | undefined;
 }
 
 /** A step that needs more than one element. It runs between loops. */

@@ -60,8 +60,9 @@ describe.each([0, 2])("with %i threads", (threads) => {
     const cached = draws().coalesce(1).cache();
     const first = new AbortController();
     const endless = cached
-      .flatMap(() => new Array<number>(100_000).fill(0))
-      .flatMap(() => new Array<number>(100_000).fill(0))
+      .flatMap(function* () {
+        for (;;) yield 0;
+      })
       .foreach(() => undefined, { signal: first.signal });
     expect(await cached.count()).toBe(40);
     first.abort();

@@ -11,6 +11,9 @@ const add = (a: number, b: number) => a + b;
 const events = (count = 20_000) =>
   tutti.range(count, one).map((id) => ({ id, text: Buffer.alloc(1e8 / count, 65).toString("latin1") }));
 const side = tutti.range(1200, one).keyBy(() => "unknown");
+function* objects(count: number) {
+  for (let id = 0; id < count; id += 1) yield { id };
+}
 const lists = {
   add: (list: unknown[], value: unknown) => [...list, value],
   merge: (left: unknown[], right: unknown[]) => [...left, ...right],
@@ -49,6 +52,16 @@ test.each<[string, () => Promise<unknown>, unknown]>([
   ["treeAggregate", () => events().treeAggregate(0, { add: (count) => count + 1, merge: add }), 20_000],
   ["the pairs of one key", () => side.join(side).count(), 1_440_000],
   ["cartesian", () => side.cartesian(side).count(), 1_440_000],
+  ["an endless generator", () => tutti.parallelize([Infinity]).flatMap(objects).first(), { id: 0 }],
+  [
+    "a generator of values",
+    () =>
+      side
+        .flatMapValues(() => objects(Infinity))
+        .values()
+        .first(),
+    { id: 0 },
+  ],
   ["a shuffle of large rows", () => events(1000).zipWithUniqueId().repartition(4).count(), 1000],
 ])("a small heap is enough for %s", async (_, run, expected) => {
   expect(await run()).toEqual(expected);
