@@ -1,6 +1,6 @@
 import { escapeRegExp } from "../../base/escape-reg-exp.ts";
 import { startsWithDate } from "../../base/month-end.ts";
-import { dayPattern, instantPattern, localPattern } from "../../plan/codecs/text-codec.ts";
+import { clearPointPattern, dayPattern, instantPattern, localPattern } from "../../plan/codecs/text-codec.ts";
 import { expressionOf, hasZone, type TextFormat } from "../../plan/codecs/text-format.ts";
 import { fitsLong, longType, stringType, type DataType } from "../../plan/data-type.ts";
 
@@ -42,13 +42,14 @@ const wider: Readonly<Record<string, TextKind>> = {
 };
 
 export interface GuessFormat extends TextFormat {
-  /** True if an impossible time of day keeps the type, because the reader makes it NULL. */
+  /** True if an impossible time of day, or a point after decimal commas, keeps the type, because the reader treats it as malformed. */
   readonly isTolerant?: boolean;
 }
 
 /** A time of day in ISO 8601 that no timestamp has. The engine reads `24:00:00` as the next midnight. */
 const impossibleClock = /^.{11}(?:2[5-9]|[3-9]|24:(?!00(?::00(?:\.0+)?)?(?![:.\d]))|\d\d:(?:\d\d:)?[6-9])/;
 
+const clearPoint = new RegExp(`^(?:${clearPointPattern})$`);
 const usualLong = String.raw`0|-?[1-9]\d{0,14}`;
 const usualDay = String.raw`\d{4}-(?:(?:0[1-9]|1[0-2])-(?:0[1-9]|1\d|2[0-8])|(?:0[13-9]|1[0-2])-(?:29|30)|(?:0[13578]|1[02])-31)`;
 const usualClock = String.raw`[T ](?:[01]\d|2[0-3]):[0-5]\d(?::[0-5]\d(?:\.\d{1,6})?)?`;
@@ -84,6 +85,12 @@ export function createTypeGuess(format: GuessFormat): TypeGuess {
     dates.push([hasZone(format.timestamp) ? "timestamp" : "timestampNtz", expressionOf(format.timestamp)]);
   const isMoment = (text: string): boolean =>
     startsWithDate(text) && (text.length === 10 || format.isTolerant === true || !impossibleClock.test(text));
+  /** False for a number with a point that the reader would reject beside decimal commas. */
+  const keepsType = (number: string): boolean =>
+    format.decimal === "." ||
+    format.isTolerant === true ||
+    !number.includes(".") ||
+    (format.thousands === "" && clearPoint.test(number));
   let found: TextKind | undefined;
   let last: RegExp | undefined;
   let lastKind: TextKind | undefined;
@@ -105,8 +112,12 @@ export function createTypeGuess(format: GuessFormat): TypeGuess {
   };
   return {
     add(text) {
-      // Most texts look like the one before. So a point after decimal commas keeps the type. It is malformed if it may separate thousands.
-      if (found === "string" || ((found === "long" || found === "double") && last?.test(text) === true)) return;
+      // Most texts look like the one before.
+      if (
+        found === "string" ||
+        ((found === "long" || found === "double") && last?.test(text) === true && keepsType(text))
+      )
+        return;
       if (
         found === lastKind &&
         dates.length === 0 &&

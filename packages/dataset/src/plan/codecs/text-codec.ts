@@ -213,7 +213,7 @@ function numberSql(text: string, { decimal, thousands }: TextFormat): string {
 export const doublePattern: string =
   "-?(0|[1-9][0-9]{0,14})?(\\.[0-9]+)?|-?[0-9](\\.[0-9]+)?[eE][+-][0-9]{1,3}|-?[0-9]\\.[0-9]+[eE][0-9]{1,3}|(?i:nan|[+-]?inf(inity)?)";
 /** A point that cannot separate thousands. Inference accepts it after decimal commas. */
-const clearPointPattern = "-?(0|[1-9][0-9]{0,14})\\.([0-9]{1,2}|[0-9]{4,})";
+export const clearPointPattern = "-?(0|[1-9][0-9]{0,14})\\.([0-9]{1,2}|[0-9]{4,})";
 export const dayPattern = "[0-9]{4}-[0-9]{2}-[0-9]{2}";
 const timePattern = "[0-9]{2}:[0-9]{2}(:[0-9]{2}(\\.[0-9]{1,6})?)?";
 export const localPattern: string = `${dayPattern}([T ]${timePattern})?`;

@@ -102,11 +102,14 @@ test("beside a pattern, an impossible date is malformed, and a query can drop it
 test.each([
   ["1,5", "1.200", { decimal: "," }],
   ["1.200,5", "2.25", { decimal: ",", thousands: "." }],
-])("after %j, the value %j fails only a query that reads its row", async (first, second, options) => {
-  const frame = csv(`k;v\na;${first}\nb;${second}\n`, options);
-  expect(await frame.limit(1).collect()).toEqual([{ k: "a", v: expect.any(Number) as number }]);
-  await expect(frame.collect()).rejects.toMatchObject({ code: "invalid-cast" });
-});
+])(
+  "after %j, the value %j keeps its column a string, because the reader rejects it",
+  async (first, second, options) => {
+    const { result, warnings } = await collectWarnings(() => csv(`k;v\na;${first}\nb;${second}\n`, options).collect());
+    expect(result.map(({ v }) => v)).toEqual([first, second]);
+    expect(warnings.join()).toContain(`"${second}" is read as a string`);
+  },
+);
 
 test.each([
   ["14.132.602", "1.588.079.095"],
