@@ -1,6 +1,6 @@
 import { DuckDBTypeId } from "@duckdb/node-api";
 import { warnOnce } from "@tutti/stdx";
-import { hideSecrets } from "../../base/hide-secrets.ts";
+import { warnAt } from "../../base/warn-at.ts";
 import { mapParts, structSql } from "../../plan/codecs/map-parts.ts";
 import {
   decimalPrecisionMax,
@@ -121,7 +121,7 @@ function warnOfLostDigits(
   { to, rules, path }: Target,
 ): void {
   const warn = (what: string): void =>
-    warnOnce("TUTTI_CHANGED_DATA", hideSecrets(`${rules.place}, column ${JSON.stringify(path.join("."))}: ${what}`));
+    warnAt("TUTTI_CHANGED_DATA", `${rules.place}, column ${JSON.stringify(path.join("."))}`, what);
   if (digits > decimalPrecisionMax && !(rules.isDeclared && to.kind === "double"))
     warn(
       `decimals of ${digits} digits are read as doubles, which keep 15; to accept that, declare a double with read.schema`,

@@ -1,6 +1,5 @@
 // A column of doubles takes integers of 16 digits, and rejects longer ones. Above 2^53, it rounds the odd ones.
-import { warnOnce } from "@tutti/stdx";
-import { hideSecrets } from "../../base/hide-secrets.ts";
+import { warnAt } from "../../base/warn-at.ts";
 import { stringType } from "../../plan/data-type.ts";
 import { typesOption } from "../../plan/schema-code.ts";
 import type { ColumnFetchOptions, FoundColumn, FoundFormat } from "./scan-format.ts";
@@ -23,9 +22,10 @@ export async function warnOfRoundedIntegers(
       const value = row[index];
       if (typeof value !== "string") continue;
       const what = `${value} is rounded, because the type double was inferred from the first rows`;
-      warnOnce(
+      warnAt(
         "TUTTI_UNCLEAR_VALUES",
-        hideSecrets(`${file}, column ${JSON.stringify(name)}: ${what}; pass ${typesOption(name, stringType)}`),
+        `${file}, column ${JSON.stringify(name)}`,
+        `${what}; pass ${typesOption(name, stringType)}`,
       );
     }
   }

@@ -1,5 +1,4 @@
-import { warnOnce } from "@tutti/stdx";
-import { hideSecrets } from "../../base/hide-secrets.ts";
+import { warnAt } from "../../base/warn-at.ts";
 import type { FoundFile } from "../../files/find-files.ts";
 import { isRemote } from "../../files/location.ts";
 import { mapScans } from "../../frame/tables/scan-hints.ts";
@@ -188,10 +187,7 @@ function warnOfTextFilter(text: TextPlan, listed: ReadonlyMap<ScanNode, readonly
     );
     if (column === undefined) return;
     const what = `a condition on the partition column ${JSON.stringify(column.name)} in DuckDB's SQL skips no download`;
-    warnOnce(
-      "TUTTI_PERFORMANCE",
-      hideSecrets(`${node.scan.paths.join(", ")}: ${what}; write it with columns or with expr(…)`),
-    );
+    warnAt("TUTTI_PERFORMANCE", node.scan.paths.join(", "), `${what}; write it with columns or with expr(…)`);
   });
 }
 
@@ -200,7 +196,7 @@ function warnOfKeptTypes({ format, paths, options, schema }: ScanNode): void {
   if ((format !== "csv" && format !== "json") || schema !== undefined || options["inferSchema"] === false) return;
   const what =
     "the column types are inferred from the files that the filter keeps, and may differ from those of the whole table";
-  warnOnce("TUTTI_GUESSED_DATA", hideSecrets(`${paths.join(", ")}: ${what}; declare them with read.schema`));
+  warnAt("TUTTI_GUESSED_DATA", paths.join(", "), `${what}; declare them with read.schema`);
 }
 
 /** Lists the scans of a plan whose files are copied or probed. Takes and removes the listings that are known. */

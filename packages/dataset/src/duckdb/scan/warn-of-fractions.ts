@@ -1,6 +1,5 @@
-import { warnOnce } from "@tutti/stdx";
 import { escapeRegExp } from "../../base/escape-reg-exp.ts";
-import { hideSecrets } from "../../base/hide-secrets.ts";
+import { warnAt } from "../../base/warn-at.ts";
 import { isNumeric } from "../../plan/data-type.ts";
 import type { ScanNode } from "../../plan/plan-node.ts";
 import { declaredField } from "./needs-advice.ts";
@@ -18,7 +17,6 @@ export function warnOfFractions(scan: ScanNode, { columns }: FoundFormat): void 
     if (text === undefined) continue;
     const what = `${JSON.stringify(text)} is read as ${Number(text.replace(thousands, ""))}, because of the option thousands`;
     const remedy = "if it is a fraction, declare the column as a string, and convert it";
-    const place = `${scan.paths.join(", ")}, column ${JSON.stringify(name)}`;
-    warnOnce("TUTTI_GROUPED_DIGITS", hideSecrets(`${place}: ${what}; ${remedy}`));
+    warnAt("TUTTI_GROUPED_DIGITS", `${scan.paths.join(", ")}, column ${JSON.stringify(name)}`, `${what}; ${remedy}`);
   }
 }

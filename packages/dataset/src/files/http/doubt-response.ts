@@ -1,7 +1,6 @@
 // Warns of a response that may not be the file that the program has asked for.
 import type { IncomingHttpHeaders } from "node:http";
-import { warnOnce } from "@tutti/stdx";
-import { hideSecrets } from "../../base/hide-secrets.ts";
+import { warnAt } from "../../base/warn-at.ts";
 import type { FileReader } from "../file-access.ts";
 import { codingsOf } from "./content-coding.ts";
 
@@ -24,7 +23,8 @@ export function mayBeCut(url: string, headers: IncomingHttpHeaders): boolean {
 }
 
 export function warnOfCut(url: string): void {
-  warn(url, "the server has sent neither a size nor chunks, so a response that broke off would look complete");
+  const what = "the server has sent neither a size nor chunks, so a response that broke off would look complete";
+  warnAt("TUTTI_UNCLEAR_RESPONSE", url, what);
 }
 
 /** Warns if a file starts as an HTML page does, although its name is not that of a page. Closes the reader. */
@@ -40,13 +40,7 @@ export async function warnOfPage(url: string, reader: FileReader): Promise<void>
 
 /** The same for the first bytes of a file. */
 export function warnOfPageStart(url: string, head: Buffer): void {
-  if (pageStart.test(head.toString("utf8", 0, headBytes)) && !hasEnding(url, /\.x?html?$/i))
-    warn(
-      url,
-      "the server has sent an HTML page, such as that of a login or an error, which is read in place of the file",
-    );
-}
-
-function warn(url: string, what: string): void {
-  warnOnce("TUTTI_UNCLEAR_RESPONSE", hideSecrets(`${url}: ${what}`));
+  if (!pageStart.test(head.toString("utf8", 0, headBytes)) || hasEnding(url, /\.x?html?$/i)) return;
+  const what = "the server has sent an HTML page, such as that of a login or an error";
+  warnAt("TUTTI_UNCLEAR_RESPONSE", url, `${what}, which is read in place of the file`);
 }

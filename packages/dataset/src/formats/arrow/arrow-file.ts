@@ -2,8 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { zstdDecompressSync } from "node:zlib";
 import type { AsyncRecordBatchFileReader, AsyncRecordBatchStreamReader, Data } from "apache-arrow";
 import { decompressLz4 } from "@tutti/compression";
-import { warnOnce } from "@tutti/stdx";
-import { hideSecrets } from "../../base/hide-secrets.ts";
+import { warnAt } from "../../base/warn-at.ts";
 import { chunksOf } from "../../files/read-file.ts";
 import { otherFormatError } from "../file-signature.ts";
 import type { FormatFile, RowFormat } from "../row-format.ts";
@@ -64,10 +63,7 @@ async function openBatches(
   const start = await reader.read(0, 16);
   if (start.toString("hex", 0, 4) === "ffffffff") {
     if ((await reader.read(Math.max(0, bytes - 8), 8)).toString("hex") !== "ffffffff00000000")
-      warnOnce(
-        "TUTTI_DROPPED_DATA",
-        hideSecrets(`${name}: the Arrow stream has no end marker, so it may be truncated`),
-      );
+      warnAt("TUTTI_DROPPED_DATA", name, "the Arrow stream has no end marker, so it may be truncated");
     await checkStream(file, readsBatches).catch(asDamage);
     return (await (
       await arrow.RecordBatchReader.from(chunksOf(reader, 0, bytes))

@@ -1,4 +1,4 @@
-import { readRange, type OpenFile } from "../../files/read-file.ts";
+import type { OpenFile } from "../../files/read-file.ts";
 import { compressionOf, contentOf, firstFrameOf } from "./decompressed.ts";
 
 /** The first bytes of a file, decompressed. */
@@ -15,13 +15,6 @@ export async function readHead(path: string, bytesMax: number, open?: OpenFile):
     if (head?.reachesEnd === false) return head;
   }
   return await firstBytes(contentOf(path, open), bytesMax);
-}
-
-/** Reads a plain file of a known size into a buffer of that size. undefined: it is compressed, or has grown. */
-export async function readSmall(path: string, size: number): Promise<FileHead | undefined> {
-  if (compressionOf(path) !== undefined) return undefined;
-  const bytes = await readRange(path, 0, size + 1);
-  return bytes.length > size ? undefined : { bytes, reachesEnd: true };
 }
 
 export async function firstBytes(content: AsyncIterable<Buffer>, bytesMax: number): Promise<FileHead> {

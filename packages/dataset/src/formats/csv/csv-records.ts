@@ -287,6 +287,12 @@ export function afterLine(text: string, start: number): number {
   return Math.min(text.length, end + (text.startsWith("\r\n", end) ? 2 : 1));
 }
 
+export function afterLines(text: string, count: number): number {
+  let at = 0;
+  for (let line = 0; line < count && at < text.length; line += 1) at = afterLine(text, at);
+  return at;
+}
+
 function lineEndsIn(text: string): number {
   return text.match(/\r\n|\r|\n/g)?.length ?? 0;
 }

@@ -5,6 +5,7 @@ import type { Step } from "../text/repair-records.ts";
 import { createGap, createRowFilter, isPastFirstRows, joinedNames, type Gap } from "../text/table-edges.ts";
 import {
   afterLine,
+  afterLines,
   csvField,
   parseCsv,
   syntaxOfBytes,
@@ -81,12 +82,6 @@ export function planCut(
     rows: hasRowOptions(options) || unescapedQuotes === true ? options : undefined,
     hasBlankRows: width === 1,
   };
-}
-
-function afterLines(text: string, count: number): number {
-  let at = 0;
-  for (let line = 0; line < count && at < text.length; line += 1) at = afterLine(text, at);
-  return at;
 }
 
 /** Returns the text of a sample after the cut. */

@@ -1,6 +1,6 @@
 import { escapeRegExp } from "../../base/escape-reg-exp.ts";
 import { spellingOf } from "../text/spellings.ts";
-import { parseCsv, type CsvRecord, type CsvSyntax, type CsvText } from "./csv-records.ts";
+import { afterLines, parseCsv, type CsvRecord, type CsvSyntax, type CsvText } from "./csv-records.ts";
 import { learnPlainLines, type ValueRules } from "./plain-lines.ts";
 
 /** Properties of a CSV file that the caller knows. */
@@ -151,7 +151,7 @@ export function startOf(
   const named = /^"?sep=(.)"?\r?(?:\n|$)/i.exec(source.text);
   const skipLines = hints.skipRows + (named === null ? 0 : 1);
   return {
-    below: { ...source, text: withoutLines(source.text, skipLines) },
+    below: { ...source, text: source.text.slice(afterLines(source.text, skipLines)) },
     skipLines,
     separator: hints.separator ?? named?.[1],
   };
@@ -177,23 +177,21 @@ function bestOf(tables: readonly Table[]): readonly [best: Table, rival?: Table]
   if (rival === undefined) return [best];
   const isText = ({ records }: Table): boolean => hasTextualCommas(records.flatMap(({ values }) => values));
   // In `1, Al, a|b`, the comma gives more columns, and is part of no number.
-  const hasNumbers = ({ records }: Table): boolean => {
-    const texts = records.flatMap(({ values }) => values).filter((text = "") => /\d,\d/.test(text));
-    return texts.length > 0 && texts.every((text = "") => spellingOf(text.trim()) === "number");
-  };
-  const isMisread = best.width === rival.width ? !hasOnlyLists(best, rival.separator) : hasNumbers(rival);
+  const hasNumbers = hasCommasOnlyIn(rival, (text) => spellingOf(text.trim()) === "number");
+  const isMisread = best.width === rival.width ? !hasOnlyLists(best, rival.separator) : hasNumbers;
   if (best.separator === "," && isText(rival) && isMisread) {
     if (!isQuotedWell(best)) return [rival];
+    const hasAmounts = hasCommasOnlyIn(rival, (text) => /^[^\d,]*\d[\d. ]*,\d\d[^\d,]*$/.test(text));
     // Without a header, either reading of `1,2;x` may be meant.
-    return best.header < 0 && !hasOnlyAmounts(rival) ? [best, rival] : [rival, best];
+    return best.header < 0 && !hasAmounts ? [best, rival] : [rival, best];
   }
   return rival.separator === "," && isText(best) ? [best] : [best, rival];
 }
 
-/** True if each comma between digits is that of an amount with cents, and there is one. */
-function hasOnlyAmounts({ records }: Table): boolean {
+/** True if each value with a comma between digits fits, and there is one. */
+function hasCommasOnlyIn({ records }: Table, fits: (text: string) => boolean): boolean {
   const texts = records.flatMap(({ values }) => values).filter((text = "") => /\d,\d/.test(text));
-  return texts.length > 0 && texts.every((text = "") => /^[^\d,]*\d[\d. ]*,\d\d[^\d,]*$/.test(text));
+  return texts.length > 0 && texts.every((text = "") => fits(text));
 }
 
 /** True if a separator only parts lists of numbers or lists of words in the values of a table, as in `1,10;20`. */
@@ -415,16 +413,6 @@ export function distinctNames(values: readonly (string | undefined)[]): string[]
 /** Counts skipped lines as the engine does. */
 function linesIn(text: string, syntax: CsvSyntax): number {
   return parseCsv({ text: `${text}x`, reachesEnd: true }, syntax).at(-1)?.linesBefore ?? 0;
-}
-
-function withoutLines(text: string, count: number): string {
-  let at = 0;
-  for (let line = 0; line < count; line += 1) {
-    const end = /\r\n|\r|\n/.exec(text.slice(at, at + 1_000_000));
-    if (end === null) return "";
-    at += end.index + end[0].length;
-  }
-  return text.slice(at);
 }
 
 function count(number: number, what: string): string {

@@ -4,7 +4,7 @@ import { invalidArgument } from "../../base/dataset-error.ts";
 import { objectBuilder } from "../../base/object-builder.ts";
 import { distinctNames } from "../csv/sniff-csv.ts";
 import { findStringWarnings } from "../text/string-columns.ts";
-import { warnAt } from "../text/warn-at.ts";
+import { warnAt } from "../../base/warn-at.ts";
 import { plainFormat, swapsIsoDates } from "../../plan/codecs/text-format.ts";
 import {
   isMoment,

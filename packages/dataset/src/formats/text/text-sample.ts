@@ -1,13 +1,12 @@
 import { isAscii } from "node:buffer";
-import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
-import { hideSecrets } from "../../base/hide-secrets.ts";
+import { warnAt } from "../../base/warn-at.ts";
 import { warnOfPageStart } from "../../files/http/doubt-response.ts";
 import { plainName } from "../../files/location.ts";
 import { chunkBytes, readRange } from "../../files/read-file.ts";
 import type { RemoteCopy } from "../../files/remote-copies.ts";
 import { isCompressed } from "../compression/decompressed.ts";
-import { readHead, readSmall } from "../compression/file-head.ts";
+import { readHead } from "../compression/file-head.ts";
 import { otherFormatError } from "../file-signature.ts";
 import { chooseEncoding, createDecoder, detectEncoding, invalidByte } from "./text-encoding.ts";
 
@@ -38,15 +37,13 @@ interface SampledFile {
 }
 
 export async function readSample(
-  { path, bytes: size, remote }: SampledFile,
+  { path, remote }: SampledFile,
   { bytesMax, encoding, signal, isTolerant = false }: SampleOptions,
 ): Promise<TextSample> {
   // One request instead of one for each chunk.
   const end = Math.ceil((bytesMax + 1) / chunkBytes) * chunkBytes;
   await remote?.fetch([{ start: 0, end: Math.min(remote.version.bytes, end) }], { signal });
-  const { bytes, reachesEnd } =
-    (remote === undefined && size < bytesMax ? await readSmall(path, size) : undefined) ??
-    (await readHead(path, bytesMax, remote && (() => remote.openRead(signal))));
+  const { bytes, reachesEnd } = await readHead(path, bytesMax, remote && (() => remote.openRead(signal)));
   const other = otherFormatError(path, bytes);
   if (other !== undefined) throw other;
   // A server may state the type of the file for its error page.
@@ -71,7 +68,7 @@ function warnOfCodePage(path: string, bytes: Buffer, encoding: string): void {
   if (character === undefined || invalidByte(bytes) !== undefined) return;
   const misread = decode(Buffer.from(character), encoding, true);
   const what = `the text is valid UTF-8, but ${encoding} reads its "${character}" as "${misread}"`;
-  warnOnce("TUTTI_UNCLEAR_VALUES", hideSecrets(`${plainName(path)}: ${what}; remove the option encoding`));
+  warnAt("TUTTI_UNCLEAR_VALUES", plainName(path), `${what}; remove the option encoding`);
 }
 
 /** A decoder converts to UTF-16 and back, which ASCII does not need. */

@@ -102,13 +102,8 @@ const modes: readonly unknown[] = ["failFast", "permissive", "dropMalformed"];
 const mode: OptionCheck = [(value) => modes.includes(value), `one of ${modes.join(", ")}`];
 const count: OptionCheck = [(value) => Number.isSafeInteger(value) && Number(value) >= 0, "a non-negative integer"];
 const textOptions: Readonly<Record<string, OptionCheck>> = { encoding: text, rawFiles: flag };
-const valueOptions: Readonly<Record<string, OptionCheck>> = {
-  ...textOptions,
-  multiLine: flag,
-  dateFormat: text,
-  timestampFormat: text,
-  mode,
-};
+const parseOptions: Readonly<Record<string, OptionCheck>> = { dateFormat: text, timestampFormat: text, mode };
+const valueOptions: Readonly<Record<string, OptionCheck>> = { ...textOptions, multiLine: flag, ...parseOptions };
 
 const isSymbol = (value: unknown): boolean =>
   typeof value === "string" && /^(?:\([a-z]?\)|[-−–]|(?![.,]+$)[^\d\r\n+()−–-]+)$/u.test(value);
@@ -134,12 +129,6 @@ const tableOptions: Readonly<Record<string, OptionCheck>> = {
   inferSchema: flag,
 };
 
-/** The dates of a sheet reach the parser in the form of ISO 8601, so such a pattern would swap their days and months. */
-const sheetPattern: OptionCheck = [
-  (value) => text[0](value) && !/^(?:[yu]+|%Y)-(?:d|%-?d)/.test(String(value)),
-  "a pattern that does not start with year-day (convert such strings with toDate)",
-];
-
 const knownOptions: Readonly<Record<FileFormat, Readonly<Record<string, OptionCheck>>>> = {
   parquet: { mergeSchema: flag, rawFiles: flag },
   csv: {
@@ -157,9 +146,7 @@ const knownOptions: Readonly<Record<FileFormat, Readonly<Record<string, OptionCh
   excel: {
     sheet: text,
     ...tableOptions,
-    dateFormat: sheetPattern,
-    timestampFormat: sheetPattern,
-    mode,
+    ...parseOptions,
     expandedBytesMax: count,
     rawFiles: flag,
   },

@@ -1,8 +1,8 @@
 import path from "node:path";
-import { warnOnce } from "@tutti/stdx";
 import { throwIfAborted } from "../../../base/aborted.ts";
 import { DatasetError } from "../../../base/dataset-error.ts";
 import { hideSecrets } from "../../../base/hide-secrets.ts";
+import { warnAt } from "../../../base/warn-at.ts";
 import { localFiles } from "../../../files/local-files.ts";
 import { baseName, plainName } from "../../../files/location.ts";
 import { openReader } from "../../../files/read-file.ts";
@@ -63,10 +63,7 @@ export async function findDecoded(scan: ScanNode, found: readonly ScanFile[], to
     const types = own.map(({ type }) => type);
     const place = `${scan.paths.join(", ")}, column ${JSON.stringify(name)}`;
     if (isText && own.length < files.length)
-      warnOnce(
-        "TUTTI_GUESSED_DATA",
-        hideSecrets(`${place}: some workbooks lack the column, so it is NULL for their rows`),
-      );
+      warnAt("TUTTI_GUESSED_DATA", place, "some workbooks lack the column, so it is NULL for their rows");
     if (scan.schema !== undefined)
       return [
         scan.schema.find((field) => field.name.toLowerCase() === key) ?? { name, type: nullType, nullable: true },
@@ -138,7 +135,7 @@ async function openDecoded(
 ): Promise<DecodedFile | undefined> {
   const format = await loadFormat(scan.format as PeerFormat);
   if (file.bytes === 0) {
-    warnOnce("TUTTI_DROPPED_DATA", hideSecrets(`${plainName(file.path)}: the file is empty, and is skipped`));
+    warnAt("TUTTI_DROPPED_DATA", plainName(file.path), "the file is empty, and is skipped");
     return undefined;
   }
   const { read, ...whole } = await withFile(file, signal, (own) => format.open(own, scan));

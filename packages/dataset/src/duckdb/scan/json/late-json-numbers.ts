@@ -1,5 +1,4 @@
-import { warnOnce } from "@tutti/stdx";
-import { hideSecrets } from "../../../base/hide-secrets.ts";
+import { warnAt } from "../../../base/warn-at.ts";
 import { plainName } from "../../../files/location.ts";
 import { doubleType, type DataType, type Schema } from "../../../plan/data-type.ts";
 import { sqlText } from "../../../plan/functions/sql-type.ts";
@@ -109,9 +108,10 @@ export async function warnOfLateIntegers(
       const value = row[index];
       if (typeof value !== "string") continue;
       const what = `${value} is rounded, because the type double was inferred from the start of the file`;
-      warnOnce(
+      warnAt(
         "TUTTI_CHANGED_DATA",
-        hideSecrets(`${plainName(file.path)}, key ${JSON.stringify(key)}: ${what}; declare its type with read.schema`),
+        `${plainName(file.path)}, key ${JSON.stringify(key)}`,
+        `${what}; declare its type with read.schema`,
       );
     }
   }

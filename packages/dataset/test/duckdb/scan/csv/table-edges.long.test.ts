@@ -193,16 +193,8 @@ test("unescapedQuotes reads a value of 20 MB", async () => {
   expect(rows.map((row) => row.replace(long, "long"))).toEqual(["a|b", 'long|a "b" c', 'long "b" c|d']);
 });
 
-test.each(["yyyy-dd-MM", "yyyy-d-M HH:mm:ss", "yyyy-dd-MM HH:mm", "%Y-%d-%m", "%Y-%-d-%m %H:%M:%S"])(
-  "a sheet rejects the pattern %s, which would swap the days and months of its own dates",
-  (pattern) => {
-    for (const name of ["dateFormat", "timestampFormat"])
-      expect(() => tutti.read.excel("a.xlsx", { [name]: pattern })).toThrow("year-day");
-  },
-);
-
-test.each(["yyyy'-'dd'-'MM", "[yyyy-dd-MM]"])(
-  "a sheet takes the pattern %s only if it has no dates",
+test.each(["yyyy-dd-MM", "yyyy'-'dd'-'MM", "[yyyy-dd-MM]", "%Y-%d-%m"])(
+  "a sheet takes the pattern %s only if it has no dates, whose days and months it would swap",
   async (dateFormat) => {
     const read = async (value: string) => {
       const book = await tutti.sparkSql(`select ${value} as day`).write.toBuffer("excel");
@@ -214,6 +206,15 @@ test.each(["yyyy'-'dd'-'MM", "[yyyy-dd-MM]"])(
   },
 );
 
-test.each(["yyyy-MM-dd", "yyyy/dd/MM", "%Y-%m-%d"])("a sheet accepts the pattern %s", (dateFormat) => {
-  expect(() => tutti.read.excel("a.xlsx", { dateFormat })).not.toThrow();
+test("no pattern swaps the day and the month of a sheet's own date or timestamp", async () => {
+  const sql = "select date'2024-03-04' as d, timestamp_ntz'2024-03-04 05:06:00' as ts";
+  const book = await tutti.sparkSql(sql).write.toBuffer("excel");
+  const patterns = ["yyyy-MM-dd", "yyyy/dd/MM", "yyyy-d-M HH:mm:ss", "yyyy-dd-MM HH:mm", "%Y-%-d-%m %H:%M:%S"];
+  for (const pattern of patterns) {
+    for (const types of [undefined, { d: t.plainDate }, { ts: t.timestampNtz }, { d: t.timestampNtz }]) {
+      const rows = tutti.read.excel(book, { dateFormat: pattern, timestampFormat: pattern, ...(types && { types }) });
+      const outcome = await rows.selectExpr("month(d) as d", "month(ts) as ts").collect().then(JSON.stringify, String);
+      expect(outcome, pattern).toMatch(/"d":3,"ts":3|would swap|invalid-cast/);
+    }
+  }
 });

@@ -1,6 +1,6 @@
 import { warnOnce } from "@tutti/stdx";
-import { hideSecrets } from "../../base/hide-secrets.ts";
-import type { WarningCode } from "../../base/warning-code.ts";
+import { hideSecrets } from "./hide-secrets.ts";
+import type { WarningCode } from "./warning-code.ts";
 
 /** Raises a warning of a reader. `place` names the files, and perhaps a column. */
 export function warnAt(code: WarningCode, place: string, what: string): void {
