@@ -213,8 +213,8 @@ test("no pattern swaps the day and the month of a sheet's own date or timestamp"
   for (const pattern of patterns) {
     for (const types of [undefined, { d: t.plainDate }, { ts: t.timestampNtz }, { d: t.timestampNtz }]) {
       const rows = tutti.read.excel(book, { dateFormat: pattern, timestampFormat: pattern, ...(types && { types }) });
-      const outcome = await rows.selectExpr("month(d) as d", "month(ts) as ts").collect().then(JSON.stringify, String);
-      expect(outcome, pattern).toMatch(/"d":3,"ts":3|would swap|invalid-cast/);
+      const months = rows.selectExpr("concat(month(d), ' and ', month(ts)) as months");
+      expect(await months.collect().then(JSON.stringify, String), pattern).toMatch(/3 and 3|would swap|invalid-cast/);
     }
   }
 });
