@@ -17,13 +17,13 @@ const isolated = "packages/*/test/**/*.isolated.test.ts";
 const plants = "packages/*/test/**/*.plants.test.ts";
 /** Ends a test that hangs. A slow or busy machine never reaches it. */
 const hangMs = scaled(600_000, 1_800_000);
-/** Node.js loads the quick tests itself, and shares its compile cache with their processes. The long tests cover functions that Vite has transformed. */
+/** Node.js loads the tests itself, and shares its compile cache with their processes. Only the isolated ones need Vite, to replace modules. */
 const withoutVite = {
   experimental: { viteModuleRunner: false, nodeLoader: false },
   execArgv: conditions.map((name) => `--conditions=${name}`),
 };
 /** Tests have `using` declarations, which Node.js parses from version 24 on. */
-const quickLoader = isNodeBefore("24.0.0") ? {} : withoutVite;
+const loader = isNodeBefore("24.0.0") ? {} : withoutVite;
 
 /** The kind of coordination server that `npm run test:interop -- zookeeper` tests. */
 const target = env["TUTTI_TARGET"];
@@ -80,7 +80,7 @@ export default defineConfig({
           ],
           // Shared processes save a third of the time. Servers of others are started once for each process, and end with its file.
           isolate: target !== undefined,
-          ...quickLoader,
+          ...loader,
         },
       })),
       {
@@ -91,11 +91,11 @@ export default defineConfig({
           include: ["test/*.test.ts"],
           exclude: otherNodes.map((file) => file.replace("scripts/", "")),
           isolate: false,
-          ...quickLoader,
+          ...loader,
         },
       },
       { extends: true as const, test: { name: "tidy", root: "tidy", include: ["*.test.ts"] } },
-      { extends: true as const, test: { name: "long", include: [long], isolate: false } },
+      { extends: true as const, test: { name: "long", include: [long], isolate: false, ...loader } },
       { extends: true as const, test: { name: "isolated", include: [isolated] } },
       { extends: true as const, test: { name: "plants", include: [plants] } },
     ],

@@ -9,7 +9,8 @@ const { tutti, directory } = await openWithFolder({ partitionedPlans: "always" }
 
 async function labelsOf(run: () => Promise<unknown>): Promise<readonly (string | undefined)[]> {
   const labels: (string | undefined)[] = [];
-  const listener = ({ label }: { readonly label?: string }): number => labels.push(label?.replace(/:\d+$/, ":N"));
+  const listener = ({ label }: { readonly label?: string }): number =>
+    labels.push(label?.replace(/(?:\?[^:]*)?:\d+$/, ":N"));
   tutti.events.on("jobStarted", listener);
   await run();
   tutti.events.off("jobStarted", listener);

@@ -50,7 +50,7 @@ describe("JavaScript's operators on columns", () => {
     ],
     ["a template", () => orders.withColumn("text", (c) => lit(`${c.city as unknown as string}!`))],
   ])("%s warns with the caller's line", async (_name, build) => {
-    expect(await warningsOf(build)).toEqual([expect.stringContaining("habits.long.test.ts:")]);
+    expect(await warningsOf(build)).toEqual([expect.stringMatching(/habits\.long\.test\.ts[^:]*:\d+/)]);
   });
 
   test("conditions that are used cause no warning", async () => {
