@@ -11,10 +11,10 @@ export interface Check {
   readonly commands: readonly (readonly string[])[];
   readonly tools?: readonly Tool[];
   /**
-   * Installs and servers leave a core idle for much of their time, so the two lanes run at the same time. The checks of one lane share
-   * caches, and run in turn. undefined: the check runs alone.
+   * Installs, servers and most static checks leave a core idle for much of their time, so lanes run at the same time. The checks of one
+   * lane share caches, and run in turn. undefined: the check runs alone.
    */
-  readonly lane?: "tarballs" | "servers";
+  readonly lane?: "sources" | "exports" | "tarballs" | "servers";
 }
 
 /** The groups of `.ci/run` without an argument. Each is a job of .github/workflows/ci.yml. */
@@ -62,16 +62,17 @@ export function listChecks({ isShort }: { readonly isShort: boolean }): readonly
   });
   return [
     { name: "tests", group: "quick", commands: [withoutRoot(script("test"))], tools: ["openssl"] },
-    { name: "types", group: "quick", commands: [script("typecheck")] },
-    { name: "lint", group: "quick", commands: [script("lint")] },
-    { name: "format", group: "quick", commands: [script("format", "--check")] },
-    { name: "tidy", group: "quick", commands: [script("tidy")] },
-    { name: "api", group: "quick", commands: [script("api"), script("api:compare")] },
+    { name: "types", group: "quick", commands: [script("typecheck")], lane: "sources" },
+    { name: "lint", group: "quick", commands: [script("lint")], lane: "sources" },
+    { name: "format", group: "quick", commands: [script("format", "--check")], lane: "sources" },
+    { name: "tidy", group: "quick", commands: [script("tidy")], lane: "exports" },
+    { name: "api", group: "quick", commands: [script("api"), script("api:compare")], lane: "exports" },
     {
       name: "workflows",
       group: "quick",
       commands: [["node", "scripts/release/check-workflows.ts"]],
       tools: ["micromamba"],
+      lane: "sources",
     },
     { name: "long", group: "long", commands: [withoutRoot(script("test:long"))], tools: longTools },
     { name: "start", group: "packages", commands: [script("start")] },

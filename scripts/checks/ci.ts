@@ -63,10 +63,10 @@ async function runAll(): Promise<void> {
     console.log(`── ${describe(result)}`);
     results.push(result);
   };
-  const lanes = { tarballs: Promise.resolve(), servers: Promise.resolve() };
+  const lanes: Record<string, Promise<void>> = {};
   for (const check of chosen) {
     if (check.lane === undefined) await Promise.all(Object.values(lanes)).then(() => run(check));
-    else lanes[check.lane] = lanes[check.lane].then(() => run(check));
+    else lanes[check.lane] = Promise.resolve(lanes[check.lane]).then(() => run(check));
   }
   await Promise.all(Object.values(lanes));
   // Repeats the failures, because a log is often cut at its beginning.
