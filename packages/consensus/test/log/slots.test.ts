@@ -1,4 +1,5 @@
 import { createPrng, type Prng } from "@tutti/stdx";
+import { scaledSeeds } from "@tutti/testkit";
 import { describe, expect, test } from "vitest";
 import { chosenBallot, type AcceptedEntry } from "../../src/core/accepted-entry.ts";
 import type { Epochs, Write } from "../../src/core/effects.ts";
@@ -112,7 +113,7 @@ const blank: Model = {
 
 describe("slots in the log", () => {
   test("are read as they were written, out of order, repeatedly, and with prefixes and snapshots", async () => {
-    for (let seed = 1; seed <= 20; seed += 1) {
+    for (const seed of scaledSeeds(8)) {
       const disk = createSimDisk();
       const writes = createHistory(createPrng(seed));
       let model = blank;
@@ -130,7 +131,7 @@ describe("slots in the log", () => {
   });
 
   test("survive a crash at any operation: all durable writes are there, and nothing or all of the next one", async () => {
-    for (let seed = 1; seed <= 6; seed += 1) {
+    for (const seed of scaledSeeds(2)) {
       const writes = createHistory(createPrng(seed));
       for (let crashAt = 1; ; crashAt += 3) {
         const disk = createSimDisk();

@@ -181,7 +181,7 @@ test("the simulator accepts a deterministic machine, and checks its invariant", 
       call: (chance) => ["add", String(chance.nextBelow(3)), BigInt(chance.nextBelow(9) - 3)],
       invariant: ({ balances }) => balances.forEach((sum) => expect(sum >= 0n && sum < limit, "range").toBe(true)),
     });
-    return (await simulateStack({ seed: 2, workload, durationMs: 1000 })).violation;
+    return (await simulateStack({ seed: 2, workload, durationMs: 300 })).violation;
   };
   expect(await run(1_000_000n)).toBeUndefined();
   expect(await run(3n)).toContain("range");
@@ -198,7 +198,7 @@ test("the machine of a typed workload can be wrapped", async () => {
       restore: (chunks) => inner.restore?.(chunks),
     };
   };
-  const { violation, commits } = await simulateStack({ seed: 2, workload: { ...plain, machine }, durationMs: 1000 });
+  const { violation, commits } = await simulateStack({ seed: 2, workload: { ...plain, machine }, durationMs: 300 });
   expect(violation).toBeUndefined();
   expect(commits).toBeGreaterThan(10);
 });

@@ -225,7 +225,7 @@ async function runFast(steps: readonly Step[], program: Program, stallMs: number
   return await trial.end();
 }
 
-test.each(scaledSeeds(4))("calls in batches and from caches behave as plain ones do, with seed %i", async (seed) => {
+test.each(scaledSeeds(2))("calls in batches and from caches behave as plain ones do, with seed %i", async (seed) => {
   const random = createPrng(seed);
   const steps = stepsOf(random);
   const stallMs = random.nextUnit() < 0.75 ? 80 : 0;

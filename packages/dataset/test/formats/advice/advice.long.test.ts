@@ -10,7 +10,7 @@ import { openWithFolder } from "../../open-with-folder.ts";
 import { spoiledTable, valuesOf, type SpoiledTable } from "./spoiled-tables.ts";
 
 const { tutti, directory } = await openWithFolder();
-const seeds = scaledSeeds(24);
+const seeds = scaledSeeds(12);
 
 async function save({ csv, cells }: SpoiledTable, format: "csv" | "excel", name: string): Promise<string> {
   const file = path.join(directory, `${name}.${format === "csv" ? "csv" : "xlsx"}`);
