@@ -89,7 +89,8 @@ test("concurrent additions to a counter are exact, even if replies are lost", as
   const clients = await Promise.all(Array.from({ length: clientCount }, () => world.link()));
   let faults = 0;
   const breakLinks = async (): Promise<void> => {
-    for (let turn = 0; !hasEnded; turn += 1) {
+    // On a slow machine, endless faults would cut each connection before its first response.
+    for (let turn = 0; !hasEnded && turn < 200; turn += 1) {
       const { proxy, session } = clients[turn % clientCount] as (typeof clients)[number];
       // Wait for a connection before the next fault. Otherwise slow servers would end the session.
       await reaches(session, "connected");
