@@ -62,6 +62,12 @@ export async function openBrowser(program: string = "chromium"): Promise<Browser
     if (answer["exceptionDetails"] !== undefined) throw new Error(JSON.stringify(answer["exceptionDetails"]));
     return (answer["result"] as { readonly value: T }).value;
   };
+  /** False also while a redirect replaces the page. */
+  const holds = (expression: string): Promise<boolean> =>
+    evaluate<boolean>(expression).catch((thrown: unknown) => {
+      if (!String(thrown).includes("Inspected target navigated")) throw thrown;
+      return false;
+    });
   const look = async ({ theme, width, height }: Look): Promise<void> => {
     await call("Emulation.setEmulatedMedia", { features: [{ name: "prefers-color-scheme", value: theme }] });
     await call("Emulation.setDeviceMetricsOverride", { width, height, deviceScaleFactor: 1, mobile: width < 600 });
@@ -73,7 +79,7 @@ export async function openBrowser(program: string = "chromium"): Promise<Browser
     evaluate,
     async until(expression, timeoutMs = 15_000) {
       const deadline = performance.now() + timeoutMs;
-      while (!(await evaluate<boolean>(expression))) {
+      while (!(await holds(expression))) {
         if (performance.now() > deadline) throw new Error(`the page does not come to ${expression}`);
         await new Promise((resolve) => setTimeout(resolve, 50));
       }
