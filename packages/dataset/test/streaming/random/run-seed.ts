@@ -8,7 +8,7 @@ import { collectWarnings } from "@tutti/testkit";
 import { sessionOf } from "../../../src/frame/data-frame-handle.ts";
 import { planOf } from "../../../src/frame/frame-plan.ts";
 import { decimal, timestamp, type Context } from "../../../src/index.ts";
-import { stream, type StreamQuery, type StreamSource } from "../../../src/streaming/index.ts";
+import { stream, type StreamSource } from "../../../src/streaming/index.ts";
 import { startQuery } from "../../../src/streaming/start-query.ts";
 import { Event, pick, randomQuery, type Loose, type RandomQuery } from "./random-query.ts";
 import { RestorableOutput } from "./restorable-output.ts";
@@ -100,46 +100,45 @@ export async function runSeed(tutti: Context, seed: number): Promise<SeedOutcome
   /** The number of batches after which the output goes back. */
   const restoredAt = random.nextBelow(2) === 0 ? 1 + random.nextBelow(batches.length - 1) : undefined;
   const sizes: number[] = [];
-  const warnings: string[] = [];
-  try {
-    for (const end of ends) {
-      let available = 0;
-      const source: StreamSource<number> = {
-        isReplayable: true,
-        get isEnded() {
-          return available > batches.length;
-        },
-        latest: async (after = 0) => (after < Math.min(available, end) ? after + 1 : undefined),
-        read: async (after = 0) => (batches[after] ?? []).map(({ row }) => row),
-      };
-      const frame = query.build(stream(tutti).schema(Event).from(source), names, false);
-      const options = {
-        mode: query.mode,
-        closeWindows: { atEnd: true },
-        ...(ends.length > 1 && { checkpoint: directory }),
-      };
-      const target = output.sink;
-      let running = undefined as StreamQuery | undefined;
-      const start = async (): Promise<void> => {
-        running = await startQuery(sessionOf(frame), planOf("writeTo", frame), { target, options }, hooks).catch(
-          (error: Loose) => (error.code === "invalid-plan" ? undefined : Promise.reject(error)),
-        );
-      };
-      warnings.push(...(await collectWarnings(start)));
-      if (running === undefined) return { description, isRejected: true, problem: undefined };
-      const started = running;
-      for (available = sizes.length + 1; available <= end; available += 1) {
-        warnings.push(...(await collectWarnings(() => started.processAllAvailable())));
-        sizes.push(Object.values(running.lastProgress?.stateRows ?? {}).reduce((sum, count) => sum + count, 0));
-        if (available === restoredAt) output.restore(1 + random.nextBelow(3));
-      }
-      const finish = async (): Promise<void> => {
-        await started.processAllAvailable();
-        if (end === batches.length) await started.finished;
-        await started.stop();
-      };
-      warnings.push(...(await collectWarnings(finish)));
+  /** Runs the query up to a batch. False: it is rejected. */
+  const runUntil = async (end: number): Promise<boolean> => {
+    let available = 0;
+    const source: StreamSource<number> = {
+      isReplayable: true,
+      get isEnded() {
+        return available > batches.length;
+      },
+      latest: async (after = 0) => (after < Math.min(available, end) ? after + 1 : undefined),
+      read: async (after = 0) => (batches[after] ?? []).map(({ row }) => row),
+    };
+    const frame = query.build(stream(tutti).schema(Event).from(source), names, false);
+    const options = {
+      mode: query.mode,
+      closeWindows: { atEnd: true },
+      ...(ends.length > 1 && { checkpoint: directory }),
+    };
+    const target = output.sink;
+    const running = await startQuery(sessionOf(frame), planOf("writeTo", frame), { target, options }, hooks).catch(
+      (error: Loose) => (error.code === "invalid-plan" ? undefined : Promise.reject(error)),
+    );
+    if (running === undefined) return false;
+    for (available = sizes.length + 1; available <= end; available += 1) {
+      await running.processAllAvailable();
+      sizes.push(Object.values(running.lastProgress?.stateRows ?? {}).reduce((sum, count) => sum + count, 0));
+      if (available === restoredAt) output.restore(1 + random.nextBelow(3));
     }
+    await running.processAllAvailable();
+    if (end === batches.length) await running.finished;
+    await running.stop();
+    return true;
+  };
+  try {
+    let isRejected = false;
+    // A query warns in the background, so nothing may interrupt the collection.
+    const warnings = await collectWarnings(async () => {
+      for (const end of ends) isRejected ||= !(await runUntil(end));
+    });
+    if (isRejected) return { description, isRejected, problem: undefined };
     const kept = batches
       .flat()
       .filter(({ row, isLate }) => (row.at === null ? !query.dropsTimeless : !(isLate && query.dropsLate)));
