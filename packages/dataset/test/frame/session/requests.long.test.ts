@@ -160,7 +160,7 @@ test("events, the logger and metrics report each query", async () => {
     { name: "collect", outcome: "succeeded", rowCount: 3 },
     { name: "first", outcome: "failed", error: { code: "timeout" } },
   ]);
-  expect(events[0]?.label).toMatch(/^collect at requests\.long\.test\.ts:\d+$/);
+  expect(events[0]?.label).toMatch(/^collect at requests\.long\.test\.ts[^:]*:\d+$/);
   expect(await tutti.metrics()).toContain('tutti_queries_finished_total{outcome="timeout"} 1\n');
   await tutti
     .rangeFrame(3)
