@@ -1,3 +1,4 @@
+import { scaled } from "@tutti/testkit";
 import { afterAll, describe, expect, test } from "vitest";
 import { createContext } from "../../src/index.ts";
 import {
@@ -14,16 +15,15 @@ import others from "./scikit-learn-answers.json" with { type: "json" };
 
 const tutti = createContext();
 afterAll(() => tutti.close());
-const seeds = Array.from({ length: 10 }, (_, seed) => seed);
 
 function mean(values: readonly number[]): number {
   return values.reduce((sum, value) => sum + value, 0) / values.length;
 }
 
 /** Runs one seed after the other, and returns the mean. */
-async function meanOf(scoreOf: (seed: number) => Promise<number>): Promise<number> {
+async function meanOf(scoreOf: (seed: number) => Promise<number>, seedCount = 10): Promise<number> {
   const scores: number[] = [];
-  for (const seed of seeds) scores.push(await scoreOf(seed));
+  for (let seed = 0; seed < seedCount; seed += 1) scores.push(await scoreOf(seed));
   return mean(scores);
 }
 
@@ -61,10 +61,9 @@ describe("where chance decides, results are at most 1 % worse than the reference
     const frame = tutti.createDataFrame(
       ratings.ratings.map(([user = 0, item = 0, rating = 0]) => ({ user, item, rating })),
     );
-    const cost = await meanOf(async (seed) => {
-      const columns = { user: "user", item: "item", rating: "rating", rank: 4 } as const;
-      return (await als({ ...columns, ...options, seed }).fit(frame)).costs.at(-1) as number;
-    });
+    const columns = { user: "user", item: "item", rating: "rating", rank: 4 } as const;
+    const costOf = async (seed: number) => (await als({ ...columns, ...options, seed }).fit(frame)).costs.at(-1)!;
+    const cost = await meanOf(costOf, scaled(2, 10));
     expect(cost).toBeLessThan(1.01 * mean(expected));
   });
 });
