@@ -56,14 +56,15 @@ async function storeByFolder(
   connection: EngineConnection,
 ): Promise<readonly FolderRows[]> {
   const names = keys.join(", ");
-  const numbered = `SELECT ${items}, tutti_rows AS tutti_row, row_number() OVER () AS tutti_position FROM (${query}) tutti_rows`;
-  await connection.run(
-    `CREATE OR REPLACE TEMP TABLE tutti_ordered AS SELECT ${keys.map((key, index) => `${key} AS tutti_k${index}`).join(", ")}, tutti_row FROM (${numbered}) ORDER BY ${names}, tutti_position`,
-  );
+  const own = unusedPrefix(items);
+  const numbered = `SELECT ${items}, ${own}rows AS ${own}row, row_number() OVER () AS ${own}position FROM (${query}) ${own}rows`;
+  const sorted = `SELECT ${own}row, ${names} FROM (${numbered}) ORDER BY ${names}, ${own}position`;
+  const storedKeys = keys.map((_, index) => `k${index}`).join(", ");
+  await connection.run(`CREATE OR REPLACE TEMP TABLE tutti_ordered(tutti_row, ${storedKeys}) AS ${sorted}`);
   // The engine writes the range of each folder into it, so that the folders have the same names as in any other write.
   const ranges = `SELECT * EXCLUDE (tutti_row), min(rowid), max(rowid) FROM tutti_ordered GROUP BY ALL`;
   const [[count] = []] = await connection.copy(
-    `SELECT * FROM (${ranges}) ranges(${names}, tutti_first, tutti_last)`,
+    `SELECT * FROM (${ranges}) ranges(${names}, ${own}first, ${own}last)`,
     directory,
     `FORMAT csv, HEADER false, OVERWRITE_OR_IGNORE true, PARTITION_BY (${names})`,
   );
@@ -77,4 +78,11 @@ async function storeByFolder(
     folders.push({ folder: path.dirname(file), first, last });
   }
   return folders;
+}
+
+/** Returns a prefix with which no column of a select list starts, because users choose those names. */
+function unusedPrefix(items: string): string {
+  let prefix = "tutti_";
+  while (items.toLowerCase().includes(prefix)) prefix += "_";
+  return prefix;
 }

@@ -234,3 +234,17 @@ test("the keys of a grouping in the engine's SQL decide its ids before a value o
   const groups = tutti.sql`select first(id) as one, "user" as id from ${events} group by 2`;
   expect(isAscending(await valuesOf(groups.withColumn("key", position).orderBy("key"), "id"))).toBe(true);
 });
+
+test.each(["tutti_row", "tutti_rows", "tutti_position", "tutti_first", "tutti_k0"])(
+  "a sorted write can have a column or a partition named %s",
+  async (name) => {
+    const rows = tutti.sparkSql(`select int(id) as id, int(id % 2) as kind, int(id % 3) as ${name} from range(12)`);
+    for (const key of ["kind", name]) {
+      const directory = path.join(scratchFolder(), "out");
+      await rows.orderBy("id").write.partitionBy(key).parquet(directory);
+      expect(await tutti.read.parquet(`${directory}/${key}=1`).collect()).toEqual(
+        await rows.filter(`${key} = 1`).drop(key).collect(),
+      );
+    }
+  },
+);
