@@ -7,6 +7,7 @@ import type { Metadata } from "./actions.ts";
 import {
   dataTypeOf,
   fieldsOf,
+  mappingModeOf,
   partitionFieldsOf,
   storedNameIn,
   type DeltaField,
@@ -55,7 +56,9 @@ export function metadataToRead(history: SchemaHistory, declared: Schema | undefi
       );
     const change = `${column} of ${root} has changed since version ${version}, which the stream has not read`;
     const remedy = `first run the stream with the columns of that version (${listed}) until it reaches the change, and then with the new ones`;
-    if (current === undefined || (old === undefined && isRenamed(current, { before, now }, names)))
+    // With column mapping, a renamed column keeps its stored name, so this one is new.
+    const mayBeRenamed = old === undefined && mappingModeOf(latest) === "none";
+    if (current === undefined || (mayBeRenamed && isRenamed(current, { before, now }, names)))
       throw new DatasetError("schema-mismatch", `${change}; ${remedy}`);
     warnOnce("TUTTI_STREAM_GAP", `${change}, so its rows may lose values; to keep them, ${remedy}`);
     return current;

@@ -92,6 +92,26 @@ describe("a stream on a table whose columns change", () => {
     expect(warnings[0]).toMatch(/TUTTI_STREAM_GAP.*column "note"/);
   });
 
+  test("with column mapping, continues if a new column takes the place of a dropped one", async () => {
+    const { root, append, read } = openTable();
+    await append("select 1 as id, 10 as amount");
+    await read(struct({ id: t.int }));
+    await append("select 2 as id, 20 as amount");
+    // Another writer enables column mapping, and drops the last column.
+    const lines = readFileSync(commitPath(root, 0), "utf8").split("\n");
+    const { metaData } = JSON.parse(lines.find((line) => line.startsWith('{"metaData"'))!);
+    const metadata = { "delta.columnMapping.id": 1, "delta.columnMapping.physicalName": "id" };
+    const fields = [{ name: "id", type: "integer", nullable: true, metadata }];
+    const configuration = { "delta.columnMapping.mode": "name", "delta.columnMapping.maxColumnId": "2" };
+    const actions = [
+      { protocol: { minReaderVersion: 2, minWriterVersion: 5 } },
+      { metaData: { ...metaData, configuration, schemaString: JSON.stringify({ type: "struct", fields }) } },
+    ];
+    writeFileSync(commitPath(root, 2), actions.map((action) => `${JSON.stringify(action)}\n`).join(""));
+    await append("select 3 as id, 5 as stars", { mergeSchema: true });
+    expect(await read(struct({ id: t.int, stars: t.int.nullable() }))).toEqual(["2:", "3:5"]);
+  });
+
   test("continues with a warning if the log has lost the columns of an unread version", async () => {
     const { table, root, append, read } = openTable({ initialProperties: { "delta.checkpointInterval": "2" } });
     await append("select 1 as id");
