@@ -121,6 +121,8 @@ class Search {
   }
 
   #inUse({ path: { keys }, kind }: PathUse, root: Held | undefined): Chain | undefined {
+    // `globalThis[key]` can be any global function. Inspecting them all is too slow for a search that only warns.
+    if (this.#effect === "comparison" && root?.value === globalThis && keys[0] === undefined) return undefined;
     const found = root === undefined ? [{ value: undefined, isHidden: true }] : valuesAt(root.value, keys);
     if (kind === "compare" || kind === "search") {
       const isFound = found.some(({ value }) => (kind === "search" ? hasObjectKeys(value) : isData(value)));

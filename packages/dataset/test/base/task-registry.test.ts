@@ -1,0 +1,12 @@
+import { findEffect } from "@tutti/runtime";
+import { expect, test, vi } from "vitest";
+import { createTaskRegistry } from "../../src/base/task-registry.ts";
+
+test("the global functions of a program do not count as a part of the steps that use a registry", () => {
+  const chosen = {};
+  vi.stubGlobal(0, (row: unknown) => row === chosen);
+  const tools = createTaskRegistry<{ run(row: unknown): unknown }>("tutti.test").find;
+  const step = (row: unknown): unknown => tools().run(row);
+  expect(findEffect([step], "comparison")).toBeUndefined();
+  expect(findEffect([step], "change")).toBeDefined();
+});
