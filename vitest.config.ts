@@ -9,9 +9,25 @@ import { orderSeed } from "./scripts/checks/order-seed.ts";
 import { ShuffleInProjects } from "./scripts/checks/shuffle-in-projects.ts";
 
 const conditions = ["@tutti/source"];
-const packages = ["stdx", "link", "testkit", "consensus", "coord", "topics", "runtime", "dataset", "connectors"];
-/** Tests that `npm test` leaves to other scripts, because it must be quick. */
-const long = "packages/*/test/**/*.long.test.ts";
+/** The folders of the quick tests. Those of a group load much of the same code, so they share processes. */
+const quickGroups = {
+  servers: ["packages/!(runtime|dataset|connectors)"],
+  runtime: ["packages/runtime"],
+  data: ["packages/{dataset,connectors}", "scripts"],
+};
+/**
+ * The folders of the long tests, which `npm test` leaves out. Each group gets new processes, because reading a function with the inspector
+ * takes longer with every script and object of its process. A file belongs to the first group that matches it.
+ */
+const longGroups = Object.entries({
+  runtime: "runtime/test",
+  servers: "{consensus,coord,topics}/test",
+  rdd: "dataset/test/{rdd,graph,mapreduce,dstream,ml}",
+  streams: "dataset/test/{streaming,kafka,znodes}",
+  engine: "dataset/test/duckdb",
+  frames: "dataset/test/{frame,plan,conformance,tpch}",
+  others: "*/test",
+}).map(([name, folder]) => ({ name: `long:${name}`, files: `packages/${folder}/**/*.long.test.ts` }));
 /** Long tests that need a process of their own, because they replace a module or measure the heap. */
 const isolated = "packages/*/test/**/*.isolated.test.ts";
 const plants = "packages/*/test/**/*.plants.test.ts";
@@ -20,6 +36,7 @@ const hangMs = scaled(600_000, 1_800_000);
 /** Node.js loads the tests itself, and shares its compile cache with their processes. Only the isolated ones need Vite, to replace modules. */
 const withoutVite = {
   experimental: { viteModuleRunner: false, nodeLoader: false },
+  setupFiles: [fileURLToPath(new URL("scripts/checks/resolve-sources.ts", import.meta.url))],
   execArgv: conditions.map((name) => `--conditions=${name}`),
 };
 /** Tests have `using` declarations, which Node.js parses from version 24 on. */
@@ -36,7 +53,7 @@ const interop = {
   "others-clients": target === "standalone",
 };
 const otherTargets = Object.entries(interop).flatMap(([name, applies]) =>
-  applies ? [] : [`test/interop/${name}.test.ts`],
+  applies ? [] : [`packages/coord/test/interop/${name}.test.ts`],
 );
 const otherNodes = isNodeBefore("22.22.0") ? newerNodeTests : [];
 /** Apache ZooKeeper 3.5 has no multiRead. */
@@ -65,37 +82,34 @@ export default defineConfig({
     hookTimeout: hangMs,
     expect: { poll: { timeout: 60_000 } },
     projects: [
-      ...packages.map((name) => ({
+      ...Object.entries(quickGroups).map(([name, folders]) => ({
         extends: true as const,
         test: {
-          name,
-          dir: `packages/${name}`,
-          include: ["test/**/*.test.ts"],
+          name: `quick:${name}`,
+          include: folders.map((folder) => `${folder}/test/**/*.test.ts`),
           exclude: [
             "**/*.{isolated,plants}.test.ts",
             // Recipes must leave nothing behind on other kinds of servers, either.
             target === undefined ? "**/*.long.test.ts" : "**/!(leftovers).long.test.ts",
             ...otherTargets,
-            ...otherNodes.map((file) => file.replace(`packages/${name}/`, "")),
+            ...otherNodes,
           ],
           // Shared processes save a third of the time. Servers of others are started once for each process, and end with its file.
           isolate: target !== undefined,
           ...loader,
         },
       })),
-      {
+      { extends: true as const, test: { name: "tidy", root: "tidy", include: ["*.test.ts"] } },
+      ...longGroups.map(({ name, files }, index) => ({
         extends: true as const,
         test: {
-          name: "scripts",
-          dir: "scripts",
-          include: ["test/*.test.ts"],
-          exclude: otherNodes.map((file) => file.replace("scripts/", "")),
+          name,
+          include: [files],
+          exclude: [...configDefaults.exclude, ...longGroups.slice(0, index).map((group) => group.files)],
           isolate: false,
           ...loader,
         },
-      },
-      { extends: true as const, test: { name: "tidy", root: "tidy", include: ["*.test.ts"] } },
-      { extends: true as const, test: { name: "long", include: [long], isolate: false, ...loader } },
+      })),
       { extends: true as const, test: { name: "isolated", include: [isolated] } },
       { extends: true as const, test: { name: "plants", include: [plants] } },
     ],

@@ -46,6 +46,4 @@ jobs:
         run: npm run check:packages readme
       - name: Run the quick tests of all packages
         if: ${{ !cancelled() }}
-        run: >-
-          node node_modules/vitest/vitest.mjs run --project=stdx --project=link --project=testkit --project=consensus
-          --project=coord --project=topics --project=runtime --project=dataset --project=connectors
+        run: node node_modules/vitest/vitest.mjs run "--project=quick:*" packages/

@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
@@ -10,9 +10,5 @@ test("a release waits for the workflow ci, which tests every package on the othe
   expect(parse(workflow("release"))).toMatchObject({
     jobs: { checks: { uses: "./.github/workflows/ci.yml" }, publish: { needs: "checks" } },
   });
-  const tested = workflow("ci").match(/(?<=--project=)\w+/g);
-  // The tests of topics cover compression.
-  expect(new Set(tested).add("compression")).toEqual(
-    new Set(readdirSync(path.join(root, "packages")).filter((name) => name[0] !== ".")),
-  );
+  expect(workflow("ci")).toContain('vitest.mjs run "--project=quick:*" packages/\n');
 });

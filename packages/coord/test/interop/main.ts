@@ -17,7 +17,7 @@ const tally = createTally();
 for (const target of targets) {
   console.log(`── ${target}`);
   // Runs one file at a time, because each may start Java servers, which need both cores of a small machine.
-  const { status, error } = spawnSync("vitest", ["run", "--maxWorkers=1", "--project", "coord", ...folders], {
+  const { status, error } = spawnSync("vitest", ["run", "--maxWorkers=1", "--project=quick:*", ...folders], {
     cwd: root,
     stdio: "inherit",
     env: { ...process.env, TUTTI_TARGET: target },
