@@ -1,6 +1,6 @@
 // Runs the documented programs and the examples of each release on today's tarballs. They come from the history, so the clone must
 // not be shallow: npm run test:interop -- releases [--only 0.1.0,…]
-//   --sample   compiles all programs, but runs only every tenth, and those of the last release that doctest does not run
+//   --sample   compiles the programs that doctest does not have, and runs those of the last release and every tenth other one
 //   --only copies   compares only generated RDD pipelines with 0.1.3 and 0.1.4
 //   --only shuffles   compares only generated pipelines over pairs with 0.1.6
 //   --only clusters   runs only standing clusters whose members are partly of 0.1.6
@@ -33,27 +33,30 @@ const changedLines = new Map([
 
 const { values } = parseArgs({ options: { only: { type: "string" }, sample: { type: "boolean" } } });
 const versions = Object.keys(releases);
-const ofDoctest = new Set(documentPrograms(root).map(({ code }) => code));
+const contentOf = ({ code, isRun, expected }: DocumentProgram): string => JSON.stringify([code, isRun, expected]);
+/** Most programs are the same in several releases, and are checked once. */
+const checked = new Set(values.sample ? documentPrograms(root).map(contentOf) : []);
 const project = createProject(doctestPackages());
 const tally = createTally();
 const chosen = chooseNames([...versions, "copies", "shuffles", "clusters"], values.only);
 if (chosen.includes("copies") && !values.sample) await checkCopies(tally);
 if (chosen.includes("shuffles") && !values.sample) await checkShuffles(tally);
 if (chosen.includes("clusters") && !values.sample) await checkMixedClusters(tally);
-for (const release of chosen.filter((name) => name in releases)) {
+for (const release of chosen.filter((name) => name in releases).toReversed()) {
   console.log(`── release ${release}`);
   const tree = releaseTree(release);
-  const isChosen = ({ code }: DocumentProgram, index: number): boolean =>
-    !values.sample || index % 10 === 0 || (release === versions.at(-1) && !ofDoctest.has(code));
-  const programs = documentPrograms(tree.folder).map((program, index) => ({
+  const unchecked = documentPrograms(tree.folder).filter((program) => !checked.has(contentOf(program)));
+  for (const program of unchecked) checked.add(contentOf(program));
+  const runsAll = !values.sample || release === versions.at(-1);
+  const programs = unchecked.map((program, index) => ({
     ...program,
-    isRun: program.isRun && isChosen(program, index),
+    isRun: program.isRun && (runsAll || index % 10 === 0),
     expected: program.expected.map(({ source, printed }) => ({
       source,
       printed: changedLines.get(printed) ?? printed,
     })),
   }));
-  await checkPrograms(programs, { project, tally, isReleased: true });
+  if (programs.length > 0) await checkPrograms(programs, { project, tally, isReleased: true });
   if (!values.sample) await runExamples(exampleFolders(tree.folder), { tally, changedLines });
 }
 process.exitCode = tally.finish();
