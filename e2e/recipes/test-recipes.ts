@@ -8,32 +8,37 @@ import { tarballs } from "../installed/tarballs.ts";
 import { nextPackages } from "./next.ts";
 import { recipes, writeProgram } from "./recipes.ts";
 
-const tools = [
+const sharedTools = [
   ...nextPackages,
-  "@nestjs/common@11.2.14",
-  "@nestjs/core@11.2.14",
-  "@nestjs/microservices@11.2.12",
-  "@nestjs/testing@11.2.14",
   "@types/jest@30.0.0",
   "@types/node@24.19.2",
-  "bun@1.5.0",
-  "deno@2.9.6",
   "esbuild@0.28.2",
-  "eslint@10.17.0",
   "jest@30.5.2",
   "kafkajs@2.2.4",
-  "pm2@7.0.4",
   "ts-jest@29.4.15",
   "tsx@4.23.16",
   "typescript@6.0.2",
-  "typescript-eslint@8.76.0",
   "vitest@5.1.2",
-  "webpack@5.114.1",
-  "webpack-cli@7.3.3",
 ];
+
+/** Large tools that only one recipe needs. */
+const toolsByRecipe: Readonly<Record<string, readonly string[]>> = {
+  bun: ["bun@1.5.0"],
+  deno: ["deno@2.9.6"],
+  eslint: ["eslint@10.17.0", "typescript-eslint@8.76.0"],
+  nestjs: [
+    "@nestjs/common@11.2.14",
+    "@nestjs/core@11.2.14",
+    "@nestjs/microservices@11.2.12",
+    "@nestjs/testing@11.2.14",
+  ],
+  pm2: ["pm2@7.0.4"],
+  webpack: ["webpack@5.114.1", "webpack-cli@7.3.3"],
+};
 
 const { values, positionals } = parseArgs({ options: { project: { type: "string" } }, allowPositionals: true });
 const chosen = chooseNames(Object.keys(recipes), positionals.length > 0 ? positionals.join(",") : undefined);
+const tools = [...sharedTools, ...chosen.flatMap((name) => toolsByRecipe[name] ?? [])];
 const project = values.project === undefined ? createProject([...tarballs(), ...tools]) : projectIn(values.project);
 const tally = createTally();
 writeProgram(project);

@@ -62,7 +62,8 @@ export function listChecks({ isShort }: { readonly isShort: boolean }): readonly
   });
   return [
     { name: "tests", group: "quick", commands: [withoutRoot(script("test"))], tools: ["openssl"] },
-    { name: "types", group: "quick", commands: [script("typecheck")], lane: "sources" },
+    // The threads of tsc repeat much of each other's work, and the other lane needs a core.
+    { name: "types", group: "quick", commands: [script("typecheck", "--singleThreaded")], lane: "sources" },
     { name: "lint", group: "quick", commands: [script("lint")], lane: "sources" },
     { name: "format", group: "quick", commands: [script("format", "--check")], lane: "sources" },
     { name: "tidy", group: "quick", commands: [script("tidy")], lane: "exports" },

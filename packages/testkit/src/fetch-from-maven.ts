@@ -1,6 +1,7 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { cachedDirectory } from "./cached-directory.ts";
+import { quickJavaOptions } from "./quick-java-options.ts";
 import { runTool } from "./run-tool.ts";
 
 const fetchMsMax = 600_000;
@@ -42,7 +43,8 @@ export function fetchFromMaven(title: string, artifacts: readonly Artifact[]): F
   const fill = (directory: string): void => {
     writeFileSync(path.join(directory, "pom.xml"), pom);
     const goal = ["dependency:copy-dependencies", "-DoutputDirectory=lib", "-DincludeScope=runtime"];
-    runTool(["mvn", "-q", "-B", ...goal], { cwd: directory, timeout: fetchMsMax });
+    const env = { MAVEN_OPTS: quickJavaOptions.join(" "), ...process.env };
+    runTool(["mvn", "-q", "-B", ...goal], { cwd: directory, env, timeout: fetchMsMax });
   };
   return { classPath: path.join(cachedDirectory(title, { contents: pom, fill }), "lib/*") };
 }

@@ -30,7 +30,7 @@ function rounded(row: Readonly<Record<string, unknown>>): Record<string, unknown
 /** Programs whose rows and types must be those of the embedded engine. */
 export async function answerChecks(
   spark: Spark,
-  { directory }: { readonly directory: string | undefined },
+  { directory, isSample }: { readonly directory: string | undefined; readonly isSample: boolean },
 ): Promise<Checks> {
   const here = createContext();
   const checks: Checks = {};
@@ -41,6 +41,7 @@ export async function answerChecks(
     await mkdir(tables);
     await generateTables(tables, 0.01);
     for (const [index, query] of queries.entries()) {
+      if (isSample && index % 4 !== 0) continue;
       checks[`same answers: query ${index + 1} of TPC-H`] = () =>
         expectSame(query(openTables(spark, tables)) as never, query(openTables(here, tables)) as never);
     }

@@ -1,5 +1,5 @@
 // Runs frames on a real Spark server: `npm run test:interop -- spark`. It starts one unless SPARK_REMOTE names one; TPC-H and files then need an
-// empty SPARK_DIRECTORY that the server sees, too. `--sample` asks for a part of the conformance cases, without Spark SQL and streams.
+// empty SPARK_DIRECTORY that the server sees, too. `--sample` asks for a part of the conformance cases and of TPC-H, without Spark SQL and streams.
 // `--only TEXT` runs the checks whose names contain the text. `--record` renews `test/plan/sql/expected.json` and `spark-functions.txt`.
 // The checks "JavaScript on …" start clusters of their own. `--test PATTERN` chooses among their tests.
 import { parseArgs } from "node:util";
@@ -49,7 +49,7 @@ const run = async (checks: Readonly<Record<string, () => Promise<void>>>): Promi
   }
 };
 
-await run(await answerChecks(spark, target));
+await run(await answerChecks(spark, { ...target, isSample: values.sample }));
 if (!values.sample) await run(modelChecks(spark));
 if (!values.sample) await run(splitChecks(spark));
 if (values.only === undefined) {

@@ -1,5 +1,5 @@
 // Reads and writes objects of SeaweedFS, which verifies signatures: `npm run test:interop -- s3`.
-//   --sample   the large file has 100 MB instead of 2 GB, no checks run on threads, and no connections are cut
+//   --sample   the large file has 100 MB instead of 2 GB, partitions are only Parquet, no checks run on threads, and no connections are cut
 import { strict as assert } from "node:assert";
 import { writeFile } from "node:fs/promises";
 import { parseArgs } from "node:util";
@@ -66,7 +66,7 @@ const tally = await runChecks(
   checks,
 );
 await cluster.close();
-await checkCosts(tally, { address: s3.address, csvBytes: sample ? 1e8 : 2e9 });
+await checkCosts(tally, { address: s3.address, isSample: sample });
 if (!sample)
   await tally.check("maybeApplied tells a lost connection before a commit from one during it", () =>
     checkCuts(s3.address),

@@ -8,16 +8,17 @@ import { meterStore, type StoreMeter } from "./meter-store.ts";
 
 const root = "s3://tutti/costs";
 
-/** Checks how much queries transfer. `csvBytes`: the size of the large file. */
+/** Checks how much queries transfer. A sample has partitions in one format, and a smaller CSV file. */
 export async function checkCosts(
   tally: Tally,
-  { address, csvBytes }: { readonly address: string; readonly csvBytes: number },
+  { address, isSample }: { readonly address: string; readonly isSample: boolean },
 ): Promise<void> {
   const meter = await meterStore(address);
   process.env["AWS_ENDPOINT_URL_S3"] = meter.address;
   const tutti = createContext();
   const hashes = (count: number) => tutti.rangeFrame(count).withColumn("hash", md5(col("id").cast(t.string)));
-  for (const format of ["parquet", "csv", "json"] as const) {
+  const formats = ["parquet", "csv", "json"] as const;
+  for (const format of isSample ? formats.slice(0, 1) : formats) {
     await tally.check(
       `a filter on one of 100 partitions transfers 1.2 times its bytes in 20 requests at most: ${format}`,
       async () => {
@@ -40,7 +41,7 @@ export async function checkCosts(
     assert.ok(meter.bytes <= 0.15 * bytes);
   });
   await tally.check("the first row of a large CSV file transfers 16 MB at most", async () => {
-    await writeCsv(`${root}/large.csv`, csvBytes);
+    await writeCsv(`${root}/large.csv`, isSample ? 1e8 : 2e9);
     const bytes = await bytesOf(`${root}/large.csv`);
     const row = await metered(meter, bytes, () => tutti.read.csv(`${root}/large.csv`).first());
     assert.equal(row?.["id"], 0n);
