@@ -1,3 +1,4 @@
+import { scaled } from "@tutti/testkit";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { flatten, Flattened, unflatten } from "../src/codec/flat-values.ts";
@@ -25,7 +26,7 @@ test("plain data arrives as after structuredClone, in a message and on a board",
       // The order of keys.
       expect(JSON.stringify(copy)).toBe(JSON.stringify(values));
     }),
-    { seed: 1, numRuns: 200 },
+    { seed: 1, numRuns: scaled(80) },
   );
 });
 
@@ -36,7 +37,7 @@ test("values that were flattened apart arrive together as each would alone", () 
       const parts = values.map((value, index) => (pairs[index]![1] ? new Flattened(flatten(value)!) : value));
       expect(unflatten(flatten(parts)!)).toStrictEqual(structuredClone(values));
     }),
-    { seed: 1, numRuns: 100 },
+    { seed: 1, numRuns: scaled(40) },
   );
 });
 

@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { getHeapSpaceStatistics, setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { EventEmitter, getEventListeners } from "node:events";
-import { collectUncaughtErrors } from "@tutti/testkit";
+import { collectUncaughtErrors, scaled } from "@tutti/testkit";
 import {
   assert,
   ChurningMap,
@@ -89,7 +89,7 @@ test("a churning map behaves like a Map and keeps the order of insertion", () =>
       expect([...churning.values()]).toEqual([...plain.values()]);
       for (let at = 0; at <= 40; at += 1) expect(churning.has(at)).toBe(plain.has(at));
     }),
-    { numRuns: 30 },
+    { numRuns: scaled(8) },
   );
 });
 

@@ -99,7 +99,7 @@ describe("a stream on a table whose columns change", () => {
     await append("select 2 as id, 20 as amount");
     // Another writer enables column mapping, and drops the last column.
     const lines = readFileSync(commitPath(root, 0), "utf8").split("\n");
-    const { metaData } = JSON.parse(lines.find((line) => line.startsWith('{"metaData"'))!);
+    const { metaData } = JSON.parse(lines.find((line) => line.startsWith('{"metaData"'))!) as { metaData: object };
     const metadata = { "delta.columnMapping.id": 1, "delta.columnMapping.physicalName": "id" };
     const fields = [{ name: "id", type: "integer", nullable: true, metadata }];
     const configuration = { "delta.columnMapping.mode": "name", "delta.columnMapping.maxColumnId": "2" };

@@ -50,6 +50,7 @@ export class Ensemble implements AsyncDisposable {
     const { transport } = this.network;
     const replica = await openReplica({
       tickMs: 2,
+      segmentBytes: 65_536,
       id,
       members,
       machine: ledger,

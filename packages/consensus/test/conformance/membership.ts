@@ -30,7 +30,7 @@ class Changing implements AsyncDisposable {
     const machine = new Ledger();
     const { transport } = this.#network;
     const options = { id, members, protocol: this.#protocol, machine, storage, transport, tickMs: 2 };
-    const replica = await openReplica({ ...options, snapshotEntries: 20 });
+    const replica = await openReplica({ ...options, snapshotEntries: 20, segmentBytes: 65_536 });
     this.replicas.set(id, replica);
     this.ledgers.set(id, machine);
     return replica;

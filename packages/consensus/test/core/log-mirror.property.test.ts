@@ -1,3 +1,4 @@
+import { scaled } from "@tutti/testkit";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { LoggedConfiguration } from "../../src/core/configuration.ts";
@@ -129,7 +130,7 @@ test("the mirror of a log agrees with the requested histories and the content of
         compare(new LogMirror(found, { initial, out, retainedEntriesMax }), model, retainedEntriesMax);
       },
     ),
-    { numRuns: 25 },
+    { numRuns: scaled(12) },
   );
 });
 

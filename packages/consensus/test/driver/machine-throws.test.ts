@@ -45,6 +45,7 @@ function startAll(
         members: ids,
         protocol: zab(),
         tickMs: 2,
+        segmentBytes: 65_536,
         transport,
         ...options,
         id,

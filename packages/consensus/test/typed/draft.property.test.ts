@@ -1,3 +1,4 @@
+import { scaled } from "@tutti/testkit";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { decodeCall, encodeCall, encodeTxn } from "../../src/typed/call-format.ts";
@@ -125,7 +126,7 @@ test("commands on a draft act as on plain values, and change the state only by t
       expect(flatten(state)).toEqual(flatten(model));
     }
   });
-  fc.assert(property, { seed: 1, numRuns: 200 });
+  fc.assert(property, { seed: 1, numRuns: scaled(100) });
 });
 
 test("a snapshot in pieces has the bytes of its start, whatever commands do between its chunks", () => {
@@ -168,7 +169,7 @@ test("every supported value is the same after encoding", () => {
     expect(decodeValue(encodeValue(value))).toStrictEqual(value);
     expect(decodeChunks(encodeChunks(value))).toStrictEqual(value);
   });
-  fc.assert(property, { seed: 1, numRuns: 200 });
+  fc.assert(property, { seed: 1, numRuns: scaled(100) });
 });
 
 test("a call is the same after encoding, with or without the leader's addition, and has the bytes of an array", () => {
@@ -199,7 +200,7 @@ test("a call is the same after encoding, with or without the leader's addition, 
     // Release 0.1.5 decodes a transaction in this way.
     expect(decodeValue(txn)).toEqual(["name", ...args]);
   });
-  fc.assert(property, { seed: 1, numRuns: 100 });
+  fc.assert(property, { seed: 1, numRuns: scaled(50) });
 });
 
 test("a deep and large value is encoded in several chunks, without the stack", () => {

@@ -37,7 +37,8 @@ function openAlone<State extends object, Own extends Commands<State>>(
   more: Partial<TypedReplicaOptions<State, Own>> = {},
 ) {
   const { transport } = createMemoryNetwork();
-  return openTypedReplica({ id: 1, members: [1], machine, storage: createMemoryDisk(), transport, tickMs: 1, ...more });
+  const options = { id: 1, members: [1], tickMs: 1, segmentBytes: 65_536 };
+  return openTypedReplica({ ...options, machine, storage: createMemoryDisk(), transport, ...more });
 }
 
 test("calls and reads have the types of the definition, and return copies", async () => {

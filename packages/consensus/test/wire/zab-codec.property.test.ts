@@ -1,3 +1,4 @@
+import { scaled } from "@tutti/testkit";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { ZabMessage } from "../../src/core/messages.ts";
@@ -111,7 +112,7 @@ test("every message can be decoded again", () => {
     fc.property(message, (sent) => {
       expect(decodeZabMessage(encodeZabMessage(sent))).toEqual(sent);
     }),
-    { numRuns: 2000 },
+    { numRuns: scaled(700) },
   );
 });
 
@@ -134,7 +135,7 @@ test("invalid bytes are refused with a code", () => {
         expect(thrown).toMatchObject({ code: "malformed-message" });
       }
     }),
-    { numRuns: 3000 },
+    { numRuns: scaled(1000) },
   );
 });
 

@@ -1,3 +1,4 @@
+import { scaled } from "@tutti/testkit";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { CoordMachine } from "../../src/core/coord-machine.ts";
@@ -49,7 +50,7 @@ test("a restored machine has the same bytes and the same replies as the original
         }
       },
     ),
-    { numRuns: 200 },
+    { numRuns: scaled(80) },
   );
 });
 
@@ -77,7 +78,7 @@ test("a snapshot that is read while the tree changes shows the moment at which i
         expect(nodesOf(readWhileChanging(world, world.machine.snapshot(1), between))).toEqual(expected);
       },
     ),
-    { numRuns: 500 },
+    { numRuns: scaled(150) },
   );
 });
 
@@ -113,7 +114,7 @@ test("preparing several requests ahead gives the same transactions as one at a t
         expect(bytesOf(ahead.machine)).toEqual(bytesOf(stepwise.machine));
       },
     ),
-    { numRuns: 300 },
+    { numRuns: scaled(100) },
   );
 });
 

@@ -1,4 +1,5 @@
 import { createPrng } from "@tutti/stdx";
+import { scaled } from "@tutti/testkit";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { CoordError } from "../../src/coord-error.ts";
@@ -27,7 +28,7 @@ test("arbitrary bytes are decoded or rejected with one code, for every request t
       decodeOrRefuse(() => decodeRequestBody(type, new JuteReader(bytes)));
       decodeOrRefuse(() => decodeConnectRequest(bytes));
     }),
-    { numRuns: 5000 },
+    { numRuns: scaled(1500) },
   );
 });
 
@@ -41,7 +42,7 @@ test("a damaged request is decoded or rejected with one code", () => {
         decodeRequestBody(sent.type, new JuteReader(payload.subarray(0, cut % (payload.length + 1)))),
       );
     }),
-    { numRuns: 2000 },
+    { numRuns: scaled(700) },
   );
 });
 

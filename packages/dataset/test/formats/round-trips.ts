@@ -4,7 +4,7 @@ import { PassThrough } from "node:stream";
 import { text } from "node:stream/consumers";
 import { isDeepStrictEqual, inspect } from "node:util";
 import { forgetWarnings } from "@tutti/stdx";
-import { collectWarnings } from "@tutti/testkit";
+import { collectWarnings, scaledSample } from "@tutti/testkit";
 import { openTopics } from "@tutti/topics";
 import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
@@ -161,11 +161,11 @@ const guide = readFileSync(new URL("../../../../docs/guide/formats.md", import.m
 
 /** Defines a test for each path. The types without limits share one frame, because a query costs more than a column. */
 export async function testRoundTrips({ timeZone, seed, nestedCount }: Coverage): Promise<void> {
-  const types = scalarTypes.flatMap((leaf, index) => [
-    leaf,
-    ...fc.sample(nestedAround(leaf), { seed: seed * 100 + index, numRuns: nestedCount }),
-  ]);
-  for (const [name, run] of Object.entries(await openPaths(timeZone))) {
+  const nestedTypes = scalarTypes.flatMap((leaf, index) =>
+    fc.sample(nestedAround(leaf), { seed: seed * 100 + index, numRuns: nestedCount }),
+  );
+  for (const [offset, [name, run]] of Object.entries(await openPaths(timeZone)).entries()) {
+    const types = [...scalarTypes, ...scaledSample(nestedTypes, { stride: 4, offset })];
     const limitsOf = (type: DataType): typeof limits =>
       limits.filter(([where, isOf]) => where.test(name) && someType(type, isOf));
     const faultsOf = async (

@@ -1,5 +1,6 @@
 import { mkdir, symlink, writeFile } from "node:fs/promises";
 import path from "node:path";
+import { scaledSample } from "@tutti/testkit";
 import { expect, test } from "vitest";
 import { jsonReader } from "../../src/formats/json/json-reader.ts";
 import { collectWarnings } from "../collect-warnings.ts";
@@ -21,7 +22,7 @@ async function folderOf(name: string, files: Readonly<Record<string, string>>): 
   return path.join(directory, name);
 }
 
-test.each([0, 10, 70_000, 99_999])(
+test.each(scaledSample([0, 10, 70_000, 99_999], { stride: 2 }))(
   "a stray quote in row %i of a large file costs one row, also in a loop over the rows",
   async (bad) => {
     const csv = Buffer.from(

@@ -58,7 +58,8 @@ async function instantiationsOf(compiler: string, source: string): Promise<numbe
   const base = path.join(root, "tsconfig.base.json");
   const files = [`${name}.ts`, path.join(root, "packages/dataset/src/formats/untyped-modules.d.ts")];
   writeFileSync(config, JSON.stringify({ extends: base, compilerOptions, files }));
-  const args = ["-p", config, "--extendedDiagnostics"];
+  // Each thread of TypeScript 7 would instantiate the package's types again.
+  const args = ["-p", config, "--extendedDiagnostics", ...(compiler === "tsc" ? ["--singleThreaded"] : [])];
   const { stdout } = await run(path.join(root, "node_modules/.bin", compiler), args, { cwd: root }).catch(
     (thrown: { readonly stdout?: string; readonly message: string }) => {
       throw new Error(`it does not compile: ${thrown.stdout ?? thrown.message}`);

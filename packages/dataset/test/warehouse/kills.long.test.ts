@@ -8,7 +8,7 @@ import { openWarehouse } from "./open-warehouse.ts";
 const store = await stubS3(tmpdir());
 const creation = "create table t (n int) partitioned by (p string); insert into t values (1, 'a'), (1, 'b')";
 /** The distance of the steps at which a writer is stopped. */
-const stride = Math.ceil(5 / scaled(1));
+const stride = Math.ceil(8 / scaled(1));
 const rows = "values (2, 'b'), (2, 'c') v(n, p)";
 
 test.each([

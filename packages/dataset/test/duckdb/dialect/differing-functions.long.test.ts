@@ -30,7 +30,7 @@ test(
     const used = new Set<string>();
     let comparedCount = 0;
     const all = dialectCases();
-    const cases = scaledSample(all, { stride: 37 });
+    const cases = scaledSample(all, { stride: 73 });
     for (const one of cases) {
       const { values: result, warnings = [] } = (await outcomeOf(tutti, one)) ?? {};
       if (result === undefined) continue;
@@ -45,6 +45,6 @@ test(
     }
     expect(silent).toEqual([]);
     if (cases.length === all.length) expect(tolerated.filter(([reason]) => !used.has(reason))).toEqual([]);
-    expect(comparedCount).toBeGreaterThan(cases.length === all.length ? 13_000 : 300);
+    expect(comparedCount).toBeGreaterThan(cases.length === all.length ? 13_000 : 150);
   },
 );

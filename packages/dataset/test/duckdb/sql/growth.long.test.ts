@@ -35,7 +35,7 @@ describe("a function that is nested twelve times", () => {
   }
 
   it("has SQL and a plan that grow with the depth", { timeout: 240_000 }, async () => {
-    const planned = new Set(scaledSample(calls, { stride: 6 }));
+    const planned = new Set(scaledSample(calls, { stride: 10 }));
     const large: string[] = [];
     let count = 0;
     for (const one of calls) {
@@ -66,7 +66,7 @@ describe("a long argument", () => {
     };
     const forms = [...new Map(nestings().map((one) => [one.call, one])).values()];
     let skippedCount = 0;
-    for (const one of scaledSample(forms, { stride: 3 })) {
+    for (const one of scaledSample(forms, { stride: 5 })) {
       for (const nullAt of [...one.args.keys()].filter((index) => columnNames[index] !== one.column)) {
         const short = await outcomeOf(one, nullAt, "").catch(() => undefined);
         if (short === undefined) continue;

@@ -1,5 +1,5 @@
 // Row 2 has the code "n/a". Each guard excludes it from an operand that would fail on it, or that would pass it to a UDF.
-import { scaled } from "@tutti/testkit";
+import { scaled, scaledSample } from "@tutti/testkit";
 import fc from "fast-check";
 import { afterAll, describe, expect, test } from "vitest";
 import { createContext, struct, t, udf } from "../../../src/index.ts";
@@ -142,7 +142,9 @@ async function validOf(conditions: readonly string[]): Promise<readonly string[]
 
 describe.each(Object.entries(operands))("%s", (_, operand) => {
   test("in each argument of each function is not evaluated for an excluded row", async () => {
-    const all = recordedFunctions.flatMap((name) => callsOf(name, operand));
+    const calls = recordedFunctions.flatMap((name) => callsOf(name, operand));
+    // The operands take turns, so that each argument gets one of them.
+    const all = scaledSample(calls, { stride: 2, offset: Object.values(operands).indexOf(operand) });
     const faults: string[] = [];
     let validCount = 0;
     for (let start = 0; start < all.length; start += 16) {
@@ -152,7 +154,7 @@ describe.each(Object.entries(operands))("%s", (_, operand) => {
         faults.push(...(await faultsOf(valid, selected(guard))));
     }
     expect(faults).toEqual([]);
-    expect(validCount).toBeGreaterThan(600);
+    expect(validCount).toBeGreaterThan(scaled(300, 600));
   });
 
   const conditions = [

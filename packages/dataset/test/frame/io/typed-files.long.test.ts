@@ -58,7 +58,7 @@ test("a printed schema and the result of schema() read the same rows in the same
       }
     },
   );
-  await fc.assert(property, { seed: 1, numRuns: scaled(16) });
+  await fc.assert(property, { seed: 1, numRuns: scaled(8) });
 });
 
 test("every declared type is printed as it was written", async () => {

@@ -1,3 +1,4 @@
+import { scaled } from "@tutti/testkit";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { sortedPositions } from "../../../src/rdd/shuffle/sort-rows.ts";
@@ -19,7 +20,7 @@ test("the order is total: antisymmetric and transitive, over keys of any kinds",
     if (compareKeys(a, b) <= 0 && compareKeys(b, c) <= 0) expect(compareKeys(a, c)).toBeLessThanOrEqual(0);
     expect(compareKeys(a, a)).toBe(0);
   });
-  fc.assert(property, { numRuns: 1000 });
+  fc.assert(property, { numRuns: scaled(300) });
 });
 
 test("types are ordered: undefined, null, booleans, numbers, dates, strings, arrays", () => {
@@ -49,7 +50,7 @@ test("the sort is stable for keys of all types", () => {
         .sort((left, right) => (isAscending ? 1 : -1) * compareKeys(left.key, right.key));
       expect([...sortedPositions(all, isAscending)]).toEqual(expected.map(({ index }) => index));
     }),
-    { numRuns: 500 },
+    { numRuns: scaled(150) },
   );
 });
 

@@ -15,13 +15,12 @@ const variables = `
   class Child extends Fixer {}
   const fixer = new Fixer({}), fixers = new Set([fixer])`;
 
-const functionOf = (text: string): (() => unknown) =>
-  (runInThisContext(`(broadcast) => { ${variables}; return (${text}); }`) as (make: unknown) => () => unknown)(
-    broadcast,
-  );
-
-const named = (text: string, effect: "change" | "comparison"): string | undefined =>
-  findEffect([functionOf(text)], effect)?.();
+/** Returns each text with its function. They share one script, because the inspector takes a while to find a new one. */
+function compile(texts: readonly string[]): (readonly [string, () => unknown])[] {
+  const source = `(broadcast) => { ${variables}; return [${texts.join(",\n")}]; }`;
+  const functions = runInThisContext(source)(broadcast) as (() => unknown)[];
+  return functions.map((fn, index) => [texts[index]!, fn]);
+}
 
 const builtinReaders = [
   "({ a }) => [a, { ...a, n: Math.abs(a.n) }]",
@@ -36,7 +35,7 @@ const builtinReaders = [
   "(r) => { const out = new Float64Array(r.items.length); out[0] = 1; if (!r) throw new Fixer(r); return r.shape.area(2); }",
 ];
 
-test.each([
+const readers = [
   ...builtinReaders,
   "(r) => size(r) + tools.size(r) + tools.twice(r) + size.call(null, r) + r.parts.map(size)",
   "(r) => readers.every((one) => one.check(r)) && readers[r.n].check(r)",
@@ -45,9 +44,11 @@ test.each([
   "(r) => r.owner === fixer || fixers.has(r.owner) || [r, fixer]",
   "size.bind(null)",
   "String",
-])("%s only reads", (text) => expect(named(text, "change")).toBeUndefined());
+];
 
-test.each([
+test.each(compile(readers))("%s only reads", (_, fn) => expect(findEffect([fn], "change")?.()).toBeUndefined());
+
+const changers = [
   "(r) => r.n++",
   "(r) => ([r.n] = [1])",
   "(r) => ({ n: r.n = 1 } = {})",
@@ -90,11 +91,15 @@ test.each([
   "([rule, r]) => rule.applyTo(r)",
   "(r) => unknownGlobal(r)",
   "bump.bind(null)",
-])("%s may change its argument", (text) => expect(named(text, "change")).toBeDefined());
+];
+
+test.each(compile(changers))("%s may change its argument", (_, fn) =>
+  expect(findEffect([fn], "change")?.()).toBeDefined(),
+);
 
 test("without its variables, a function only reads if it calls nothing but built-in functions", () => {
-  expect(builtinReaders.filter((text) => !onlyReads(functionOf(text)))).toEqual([]);
-  expect(["(r) => size(r)", "(r) => r.items.map(size)"].filter((text) => onlyReads(functionOf(text)))).toEqual([]);
+  expect(compile(builtinReaders).filter(([, fn]) => !onlyReads(fn))).toEqual([]);
+  expect(compile(["(r) => size(r)", "(r) => r.items.map(size)"]).filter(([, fn]) => onlyReads(fn))).toEqual([]);
 });
 
 test.each([
@@ -103,4 +108,7 @@ test.each([
   ["function near(r) { return points.filter((one) => one !== r); }", "`near`"],
   ["(r) => r.name === Status.name || ids.has(r.id) || r === undefined", undefined],
   ["(r) => points.some((one) => one.id === r.id)", undefined],
-])("%s compares by identity in %s", (text, name) => expect(named(text, "comparison")).toBe(name));
+])("%s compares by identity in %s", (text, name) => {
+  const functions = compile([text]).map(([, fn]) => fn);
+  expect(findEffect(functions, "comparison")?.()).toBe(name);
+});
