@@ -2,7 +2,7 @@ import type { Zxid } from "../core/zxid.ts";
 import type { PrepareContext, PrepareResult } from "../driver/machine.ts";
 import { causeOf, textOf } from "./answer-format.ts";
 import { type Addition, type Call, decodeCall, encodeTxn, isFenced, type Rarities } from "./call-format.ts";
-import { areSameNames, type MemberCodes } from "./member-codes.ts";
+import type { MemberCodes } from "./member-codes.ts";
 import type { Execution } from "./run-command.ts";
 import { isCallRunning } from "./running-call.ts";
 import type { Trial, TypedMachine } from "./typed-machine.ts";
@@ -117,6 +117,7 @@ export class CallPreparer {
     if (isSwitch) return { commands };
     if (this.#hasLoggedCommands || facts.version !== version) return undefined;
     this.#hasLoggedCommands = true;
-    return areSameNames(commands, facts.commands) ? undefined : { commands };
+    // `facts.commands` may come from the own code. A member with a later version learns them only from the log.
+    return { commands };
   }
 }

@@ -55,6 +55,6 @@ export class MemberCodes {
   }
 }
 
-export function areSameNames(left: readonly string[], right: readonly string[] | undefined): boolean {
+function areSameNames(left: readonly string[], right: readonly string[] | undefined): boolean {
   return left === right || (left.length === right?.length && left.every((name) => right.includes(name)));
 }

@@ -1,7 +1,9 @@
 import { collectWarnings } from "@tutti/testkit";
 import { expect, test } from "vitest";
-import { changesOf, defineMachine, slotPaxos, versionInForce, zab } from "../../src/index.ts";
+import { changesOf, defineMachine, type PrepareContext, slotPaxos, versionInForce, zab } from "../../src/index.ts";
 import { simulateStack } from "../../src/sim/index.ts";
+import { encodeCall } from "../../src/typed/call-format.ts";
+import { TypedCompanion } from "../../src/typed/typed-companion.ts";
 import { createDeployedWorkload } from "../../tools/deployed-machine.ts";
 import { Ensemble, until } from "./ensemble.ts";
 
@@ -42,6 +44,20 @@ test.each([zab, slotPaxos])(
     await expect(ensemble.deploy(3, first)).rejects.toThrow("the ensemble has switched to version 2");
   },
 );
+
+test("a new command waits for the switch even if release 0.1.5 began the log", () => {
+  const [old, next] = [first, second].map((machine) => {
+    const companion = new TypedCompanion(machine as never, { stopsOnDifference: true, closeSnapshotMs: 0 });
+    companion.restore([]);
+    // That release logged a call without the names of its commands.
+    companion.apply(1n, encodeCall("bill", [1]));
+    return companion;
+  }) as [TypedCompanion, TypedCompanion];
+  const logged = old.prepare(encodeCall("bill", [1]), { position: 2n, nowMs: 0 } as PrepareContext);
+  next.apply(2n, (logged as { txn: Uint8Array }).txn);
+  const early = next.prepare(encodeCall("reset", []), { position: 3n, nowMs: 0 } as PrepareContext);
+  expect("reject" in early ? String(early.reject) : "logged").toContain("version 1 is in force");
+});
 
 test("new code with another initial state replays a log without a snapshot, and migrates step by step", async () => {
   const ensemble = new Ensemble(1);
