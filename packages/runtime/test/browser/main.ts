@@ -121,7 +121,10 @@ async function checkExplanation(name: string): Promise<void> {
   const textOf = (id: string): Promise<string> => browser.evaluate(`document.getElementById("${id}").innerText`);
   assert.match(await textOf("error"), /stage 8 .*the price <b>-3<\/b> is negative/);
   assert.match(await textOf("stack"), /^RangeError: the price.*\n +at checkPrice \(.*main\.ts:\d+/);
-  assert.match(await textOf("stages"), /^0\t200\t[1-9][\d.]* K?i?B\t0 B\t[1-9][\d.]* K?i?B\t0 B(\t[\d.]+ m?s){6}$/m);
+  assert.match(
+    await textOf("stages"),
+    /^0\t200\t[1-9][\d.]* K?i?B\t0 B\t[1-9][\d.]* K?i?B\t0 B(\t[\d.]+ m?s){6}\t[0-3]$/m,
+  );
   for (const width of [390, 800, 1280]) {
     await browser.look({ theme: "light", width, height: 900 });
     await shownOf(name);
