@@ -3,7 +3,7 @@ import { plants, textWith } from "./plants.ts";
 import { runSeeds } from "./run-seeds.ts";
 
 /** Each mistake runs in its own process, so this test tries only mistakes that need few seeds. */
-const seedCount = 25;
+const seedCount = 120;
 
 test("seeds find planted mistakes", async () => {
   const soonFound = plants.filter(({ foundBy }) => foundBy <= seedCount).values();

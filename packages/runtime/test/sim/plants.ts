@@ -50,7 +50,7 @@ export const plants: readonly Plant[] = [
     'answer.reject(new RuntimeError("worker-lost", `the link',
     'void (new RuntimeError("worker-lost", `the link',
   ]),
-  planted(7, "a lost worker's tasks are waited for", handle, [
+  planted(28, "a lost worker's tasks are waited for", handle, [
     "for (const answer of asked.values()) answer.reject(reason);",
     "",
   ]),
@@ -82,8 +82,8 @@ export const plants: readonly Plant[] = [
   planted(455, "names of attempts are used twice", term, ["&& !this.#taken.has(one.job)", ""]),
   planted(8, "a late registration counts", pool, ["registration.linkNumber < known.linkNumber", "false"]),
   planted(149, "a late greeting of a driver counts", connection, ["if (linkNumber < newestLink) return false;", ""]),
-  planted(19, "the end of a term reaches the workers", term, ["() => void this.close(), {", "() => undefined, {"]),
-  planted(107, "what was kept is kept although parts are lost", "executor/job-kept.ts", [
+  planted(110, "the end of a term reaches the workers", term, ["() => void this.close(), {", "() => undefined, {"]),
+  planted(435, "what was kept is kept although parts are lost", "executor/job-kept.ts", [
     "if (next.version === undefined && !isComplete(next)) return false;",
     "if (!isComplete(next)) return kept.set(key, { ...next, outputs: remainingOf(next) }).has(key);",
   ]),
