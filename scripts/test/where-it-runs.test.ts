@@ -77,7 +77,7 @@ const evidence: Readonly<Record<string, readonly (readonly Evidence[])[]>> = {
       ["dataset/test/kafka/stream-checks.ts", "a stream reads a topic, counts, and writes to another", "kafka-streams"],
       ["dataset/test/spark/stream-checks.ts", "streams: from Kafka to Kafka", "spark"],
       ["dataset/test/spark/stream-checks.ts", "checkpoints do not move between the engines", "spark"],
-      ["dataset/test/spark/stream-rejections.test.ts", "a stream that cannot move to Spark is rejected"],
+      ["dataset/test/spark/stream-rejections.long.test.ts", "a stream that cannot move to Spark is rejected"],
     ],
   ],
   RDDs: [
