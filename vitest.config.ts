@@ -1,7 +1,7 @@
 import { availableParallelism } from "node:os";
 import { env, platform, versions } from "node:process";
 import { fileURLToPath } from "node:url";
-import { configDefaults, defineConfig } from "vitest/config";
+import { configDefaults, defineConfig, type TestUserConfig } from "vitest/config";
 import { scaled } from "./packages/testkit/src/test-scale.ts";
 import { newerNodeTests } from "./scripts/checks/newer-node-tests.ts";
 import { createNoSkipsReporter } from "./scripts/checks/no-skips-reporter.ts";
@@ -33,6 +33,7 @@ const isolated = "packages/*/test/**/*.isolated.test.ts";
 const plants = "packages/*/test/**/*.plants.test.ts";
 /** Ends a test that hangs. A slow or busy machine never reaches it. */
 const hangMs = scaled(600_000, 1_800_000);
+export const timeouts = { testTimeout: hangMs, hookTimeout: hangMs, expect: { poll: { timeout: 60_000 } } };
 /** Node.js loads the tests itself, and shares its compile cache with their processes. Only the isolated ones need Vite, to replace modules. */
 const withoutVite = {
   experimental: { viteModuleRunner: false, nodeLoader: false },
@@ -68,6 +69,23 @@ function isNodeBefore(version: string): boolean {
   return versions.node.localeCompare(version, "en", { numeric: true }) < 0;
 }
 
+/** Returns the settings for the quick tests of some folders. scripts/mutants uses them, too. */
+export function quickProject(folders: readonly string[]): TestUserConfig {
+  return {
+    include: folders.map((folder) => `${folder}/test/**/*.test.ts`),
+    exclude: [
+      "**/*.{isolated,plants}.test.ts",
+      // Recipes must leave nothing behind on other kinds of servers, either.
+      target === undefined ? "**/*.long.test.ts" : "**/!(leftovers).long.test.ts",
+      ...otherTargets,
+      ...otherNodes,
+    ],
+    // Shared processes save a third of the time. Servers of others are started once for each process, and end with its file.
+    isolate: target !== undefined,
+    ...loader,
+  };
+}
+
 export default defineConfig({
   resolve: { conditions },
   ssr: { resolve: { conditions } },
@@ -78,26 +96,11 @@ export default defineConfig({
     ...(forbidsSkips ? { reporters: [...configDefaults.reporters, createNoSkipsReporter(inapplicable)] } : {}),
     // More than there are cores, because many tests wait for other processes.
     maxWorkers: availableParallelism() + 1,
-    testTimeout: hangMs,
-    hookTimeout: hangMs,
-    expect: { poll: { timeout: 60_000 } },
+    ...timeouts,
     projects: [
       ...Object.entries(quickGroups).map(([name, folders]) => ({
         extends: true as const,
-        test: {
-          name: `quick:${name}`,
-          include: folders.map((folder) => `${folder}/test/**/*.test.ts`),
-          exclude: [
-            "**/*.{isolated,plants}.test.ts",
-            // Recipes must leave nothing behind on other kinds of servers, either.
-            target === undefined ? "**/*.long.test.ts" : "**/!(leftovers).long.test.ts",
-            ...otherTargets,
-            ...otherNodes,
-          ],
-          // Shared processes save a third of the time. Servers of others are started once for each process, and end with its file.
-          isolate: target !== undefined,
-          ...loader,
-        },
+        test: { name: `quick:${name}`, ...quickProject(folders) },
       })),
       { extends: true as const, test: { name: "tidy", root: "tidy", include: ["*.test.ts"] } },
       ...longGroups.map(({ name, files }, index) => ({

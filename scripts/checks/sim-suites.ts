@@ -88,6 +88,12 @@ export const simSuites: readonly Suite[] = [
   },
   {
     kind: "sim",
+    name: "quick-mutants",
+    about: "a sample of small changes in any folder, and the share that the quick tests find",
+    program: "scripts/mutants/main.ts",
+  },
+  {
+    kind: "sim",
     name: "catalogue",
     about: "known mistakes in consensus, which their scripts and random seeds must find",
     program: "packages/consensus/tools/catalogue.ts",

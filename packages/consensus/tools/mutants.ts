@@ -13,7 +13,13 @@ import { parseArgs } from "node:util";
 import { createPrng } from "@tutti/stdx";
 import { equivalents, isEquivalent, isThat } from "./mutants/equivalent.ts";
 import { createJudge, type Verdict } from "./mutants/judge.ts";
-import { makeMutants, withoutCounting, type Mutant } from "./mutants/make-mutants.ts";
+import {
+  describeMutant,
+  makeMutants,
+  shortened,
+  withoutCounting,
+  type Mutant,
+} from "../../../scripts/mutants/make-mutants.ts";
 
 const allFiles = "**/*.ts";
 const { values } = parseArgs({
@@ -29,7 +35,7 @@ const { values } = parseArgs({
 });
 for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => process.exit(1));
 const startedMs = performance.now();
-const { mutants: made, textsWith } = await makeMutants(values.files);
+const { mutants: made, textsWith } = await makeMutants(new URL("../src/core/", import.meta.url), [values.files]);
 const chosen =
   values.mutant === undefined ? shuffled(made) : made.filter(({ id }) => values.mutant?.split(",").includes(id));
 const mutants: Mutant[] = [];
@@ -76,18 +82,13 @@ const summary = {
 if (values.json) console.log(JSON.stringify({ ...summary, verdicts }));
 else console.log(summary);
 
-function lineOf({ id, file, line, original, replacement }: Mutant, verdict: Verdict): string {
-  const place = `#${id} ${file}:${line} ${shortened(original)} => ${shortened(replacement)}`;
+function lineOf(mutant: Mutant, verdict: Verdict): string {
+  const place = `#${mutant.id} ${describeMutant(mutant)}`;
   const ms = `${Math.round(verdict.ms)} ms`;
   if (verdict.kind === "survived") {
     return `SURVIVED ${place} (${verdict.runs} runs, ${verdict.differs ? "some with a different trace" : "all with the same trace"}, ${ms})`;
   }
   return `killed ${place} (${verdict.by}, ${ms}: ${shortened(verdict.reason)})`;
-}
-
-function shortened(text: string): string {
-  const line = text.replaceAll(/\s+/g, " ");
-  return line.length > 90 ? `${line.slice(0, 60)} … ${line.slice(-25)}` : line;
 }
 
 function countBy(names: readonly string[]): Record<string, number> {

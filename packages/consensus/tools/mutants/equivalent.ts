@@ -1,4 +1,4 @@
-import type { Mutant } from "./make-mutants.ts";
+import type { Mutant } from "../../../../scripts/mutants/make-mutants.ts";
 
 /** A mutant that does not change the correctness of the core, with the reason. */
 export interface Equivalent {

@@ -1,4 +1,4 @@
-import type { Mutant } from "./make-mutants.ts";
+import type { Mutant } from "../../../../scripts/mutants/make-mutants.ts";
 import { endless, startSimulator } from "./simulator.ts";
 import { suites } from "./suites.ts";
 import { startTests, type TestFolder } from "./tests.ts";

@@ -4,7 +4,7 @@ import ts from "typescript";
 
 /** Returns a function that checks whether TypeScript refuses a changed text of one file. */
 export function createRefusal(files: readonly string[]): (file: string, text: string) => boolean {
-  const configFile = fileURLToPath(new URL("../../tsconfig.json", import.meta.url));
+  const configFile = fileURLToPath(new URL("../../tsconfig.base.json", import.meta.url));
   const { config } = ts.readConfigFile(configFile, (name) => ts.sys.readFile(name)) as { readonly config: unknown };
   const { options } = ts.parseJsonConfigFileContent(config, ts.sys, path.dirname(configFile));
   // Unused variables and unreachable code do not count, because an editor shows them only as a hint.

@@ -4,10 +4,10 @@ import { Instrumenter } from "@stryker-mutator/instrumenter";
 import ts from "typescript";
 import { createRefusal } from "./compiler.ts";
 
-/** One small change of the core that a programmer could make by mistake. */
+/** One small change of the sources that a programmer could make by mistake. */
 export interface Mutant {
   readonly id: string;
-  /** Below `src/core/`. */
+  /** Relative to the folder. */
   readonly file: string;
   readonly line: number;
   readonly operator: string;
@@ -16,6 +16,8 @@ export interface Mutant {
   readonly replacement: string;
   /** The complete source line, which identifies the mutant. */
   readonly context: string;
+  /** Returns the text of the file with this change alone. */
+  readonly text: () => string;
   /** True if TypeScript refuses the change, so that a programmer would notice it at once. */
   readonly isRefused: () => boolean;
 }
@@ -28,8 +30,6 @@ export interface MadeMutants {
   /** Returns the source files with these mutants, of which at most one is active. */
   readonly textsWith: (ids: ReadonlySet<string>) => Texts;
 }
-
-const core = new URL("../../src/core/", import.meta.url);
 
 type Logger = ConstructorParameters<typeof Instrumenter>[0];
 
@@ -49,20 +49,17 @@ const silent: Logger = {
 };
 
 /**
- * Creates the mutants of the matching files of the core. Strings stay unchanged, because they are names that the
+ * Creates the mutants of the matching files of a folder. Strings stay unchanged, because they are names that the
  * compiler checks, or messages. Assertions stay unchanged too.
  */
-export async function makeMutants(pattern: string): Promise<MadeMutants> {
-  const names = globSync("**/*.ts", { cwd: core }).toSorted();
-  const matching = new Set(globSync(pattern, { cwd: core }));
-  const files = names.map((name) => {
-    return { name, mutate: matching.has(name), content: readFileSync(new URL(name, core), "utf8") };
-  });
+export async function makeMutants(folder: URL, patterns: readonly string[]): Promise<MadeMutants> {
+  const names = globSync(patterns, { cwd: folder }).toSorted();
+  const files = names.map((name) => ({ name, mutate: true, content: readFileSync(new URL(name, folder), "utf8") }));
   const contents = new Map(files.map(({ name, content }) => [name, content]));
   const assertions = new Map(files.map(({ name, content }) => [name, assertionsIn(content)]));
   const options = { plugins: [], excludedMutations: ["StringLiteral"], ignorers: [] };
   const made = await new Instrumenter(silent).instrument(files, options);
-  const refuses = createRefusal(names.map((name) => fileURLToPath(new URL(name, core))));
+  const refuses = createRefusal(names.map((name) => fileURLToPath(new URL(name, folder))));
   const mutants = made.mutants.flatMap(({ id, fileName: file, location, mutatorName: operator, replacement }) => {
     const text = contents.get(file) ?? "";
     const start = offsetOf(text, location.start);
@@ -72,17 +69,19 @@ export async function makeMutants(pattern: string): Promise<MadeMutants> {
     if (assertions.get(file)?.some((range) => range.pos <= start && end <= range.end) === true) return [];
     const { line } = location.start;
     const context = text.split("\n")[line]?.trim() ?? "";
-    const mutated = text.slice(0, start) + replacement + text.slice(end);
-    const isRefused = (): boolean => refuses(fileURLToPath(new URL(file, core)), mutated);
+    // Without parentheses, a changed operator could take other operands.
+    const inserted = operator === "LogicalOperator" ? `(${replacement})` : replacement;
+    const mutated = (): string => text.slice(0, start) + inserted + text.slice(end);
+    const isRefused = (): boolean => refuses(fileURLToPath(new URL(file, folder)), mutated());
     const original = text.slice(start, end);
-    return [{ id, file, line: line + 1, operator, original, replacement, context, isRefused }];
+    return [{ id, file, line: line + 1, operator, original, replacement, context, text: mutated, isRefused }];
   });
   const textsWith = (ids: ReadonlySet<string>): Texts =>
-    Object.fromEntries(made.files.map(({ name, content }) => [new URL(name, core).href, withOnly(content, ids)]));
+    Object.fromEntries(made.files.map(({ name, content }) => [new URL(name, folder).href, withOnly(content, ids)]));
   return { mutants, textsWith };
 }
 
-/** Removes the code for other mutants, because thousands of checks would take longer than the core itself. */
+/** Removes the code for other mutants, because thousands of checks would take longer than the code itself. */
 function withOnly(text: string, ids: ReadonlySet<string>): string {
   return text
     .replaceAll(/\bstryMutAct_9fa48\("(\d+)"\)/g, (check, id: string) => (ids.has(id) ? check : "false"))
@@ -96,6 +95,25 @@ function withOnly(text: string, ids: ReadonlySet<string>): string {
 export function withoutCounting(texts: Texts): Texts {
   const entries = Object.entries(texts);
   return Object.fromEntries(entries.map(([url, text]) => [url, text.replaceAll(/\bstryCov_9fa48\([", \d]+\)/g, "0")]));
+}
+
+/** Replaces Stryker's switches by calls of the global `reachMutants`, which also works in a function that is sent away. */
+export function withProbes(texts: Texts): Texts {
+  const probed = (text: string): string =>
+    text
+      .replaceAll(/\bstryMutAct_9fa48\("\d+"\)/g, "false")
+      .replaceAll('stryCov_9fa48("', 'globalThis.reachMutants?.("');
+  return Object.fromEntries(Object.entries(texts).map(([url, text]) => [url, probed(text)]));
+}
+
+/** Describes a mutant in one line. */
+export function describeMutant({ file, line, original, replacement }: Mutant): string {
+  return `${file}:${line} ${shortened(original)} => ${shortened(replacement)}`;
+}
+
+export function shortened(text: string): string {
+  const line = text.replaceAll(/\s+/g, " ");
+  return line.length > 90 ? `${line.slice(0, 60)} … ${line.slice(-25)}` : line;
 }
 
 /**

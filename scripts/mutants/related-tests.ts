@@ -1,0 +1,38 @@
+import path from "node:path";
+import type { Run, Test } from "./run-tests.ts";
+
+/** Returns the tests that have reached each mutant. What a file reaches before its first test counts for all its tests. */
+export function testsByMutant({ passed, trace }: Run): ReadonlyMap<string, ReadonlySet<Test>> {
+  const named = new Map([...Map.groupBy(passed, ({ id }) => id), ...Map.groupBy(passed, ({ file }) => file)]);
+  const reaching = new Map<string, Set<Test>>();
+  let running: readonly Test[] = [];
+  for (const line of trace) {
+    const name = line.slice(line.indexOf(" ") + 1);
+    if (line.startsWith("test ")) running = named.get(name) ?? [];
+    else reaching.set(name, new Set([...(reaching.get(name) ?? []), ...running]));
+  }
+  return reaching;
+}
+
+/** Chooses tests that take `msMax` together: first those whose path is most like that of the source, then the fastest. */
+export function nearestTests(
+  tests: Iterable<Test>,
+  { source, msMax }: { readonly source: string; readonly msMax: number },
+): readonly Test[] {
+  const words = new Set(source.split(/[/.]/));
+  const likeness = ({ file }: Test): number =>
+    new Set(
+      path
+        .relative(".", file)
+        .split(/[/.]/)
+        .filter((word) => words.has(word)),
+    ).size;
+  const chosen: Test[] = [];
+  let totalMs = 0;
+  for (const test of [...tests].toSorted((left, right) => likeness(right) - likeness(left) || left.ms - right.ms)) {
+    if (totalMs > msMax) break;
+    chosen.push(test);
+    totalMs += test.ms;
+  }
+  return chosen;
+}
