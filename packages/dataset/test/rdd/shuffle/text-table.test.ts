@@ -32,12 +32,16 @@ test("texts are counted as by a Map, in the same order", () => {
   );
 });
 
-test("thousands of long texts that differ only in the middle take no longer than others", () => {
-  const texts = Array.from({ length: 100_000 }, (_, index) => `${"a".repeat(40)}${index}${"b".repeat(40)}`);
-  const startedAtMs = performance.now();
-  expect(pairsOf(count(texts))).toEqual(countByMap(texts));
-  // Comparing each with all others takes many times as long.
-  expect(performance.now() - startedAtMs).toBeLessThan(5000);
+test("thousands of long texts that differ only in the middle are not compared with each other", () => {
+  const texts = Array.from({ length: 5000 }, (_, index) => `${"a".repeat(40)}${index}${"b".repeat(40)}`);
+  const table = count(texts);
+  expect(pairsOf(table)).toEqual(countByMap(texts));
+  let readCount = 0;
+  Object.assign(table, {
+    keys: new Proxy(table.keys, { get: (keys, name) => ((readCount += 1), Reflect.get(keys, name) as unknown) }),
+  });
+  expect(table.find(texts[4999]!)).toBe(4999);
+  expect(readCount).toBeLessThan(300);
 });
 
 test("a table keeps the first of equal keys, and 0 for -0", () => {
