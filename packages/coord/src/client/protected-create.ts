@@ -3,7 +3,6 @@ import { CoordError } from "../coord-error.ts";
 import { childPath, nameOf, parentOf } from "../core/zookeeper-path.ts";
 import type { Created, CreateOptions, Data, Session } from "./session.ts";
 import { inBackground } from "./background.ts";
-import { whenWritable } from "./when-writable.ts";
 import { createSharedRead } from "./shared-work.ts";
 
 /** Number of lost replies after which the create fails. */
@@ -36,16 +35,15 @@ export async function createMarked(
       return await session.create(childPath(parent, mark + name), data, options);
     } catch (thrown) {
       if (!(thrown instanceof CoordError) || thrown.code !== "connection-lost") throw thrown;
-      const search = (): Promise<Created | undefined> => find(inBackground(session), parent, mark, options);
-      // A read-only server rejects the `sync`. A call with a timeout does not wait for another server.
-      const found = await (options.timeoutMs === undefined ? whenWritable(session, search, options.signal) : search());
+      const found = await findMarked(inBackground(session), parent, mark, options);
       if (found !== undefined) return found;
       if (attempt === attemptsMax) throw thrown;
     }
   }
 }
 
-async function find(
+/** Returns the child whose name starts with a mark. undefined: its create was not applied. */
+export async function findMarked(
   session: Session,
   parent: string,
   mark: string,

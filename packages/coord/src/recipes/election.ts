@@ -1,4 +1,5 @@
 import { inBackground } from "../client/background.ts";
+import { ignore } from "../client/composite-calls.ts";
 import { whenWritable } from "../client/when-writable.ts";
 import type { CallOptions, Session } from "../client/session.ts";
 import { checkOptions, linkSignals, runGuarded, withValidCallback } from "@tutti/stdx";
@@ -199,10 +200,12 @@ async function lead(
   { signal, onError }: ElectionRunOptions,
 ): Promise<void> {
   let pauseMs = 0;
-  while (!signal.aborted) {
+  const join = (): Promise<Lease> => campaign({ signal });
+  for (let isFirst = true; !signal.aborted; isFirst = false) {
     let lease: Lease;
     try {
-      lease = keepUntilRelease(await whenWritable(session, () => campaign({ signal }), signal));
+      // The caller learns of a read-only server at the start. A running candidate waits for a writable one.
+      lease = keepUntilRelease(await (isFirst ? join() : whenWritable(session, join, signal)));
     } catch (thrown) {
       if (signal.aborted) return;
       // A renewed session joins the election again with a new node.
@@ -224,7 +227,7 @@ async function lead(
       const isShort = performance.now() - startedMs < shortMs && !linked.signal.aborted;
       pauseMs = isShort ? Math.min(longestMs, Math.max(termMsMin, 2 * pauseMs)) : 0;
       linked[Symbol.dispose]();
-      await lease.release();
+      await lease.release().catch(ignore("not-read-only"));
     }
     if (pauseMs > 0) await pause(pauseMs, signal);
   }

@@ -1,6 +1,7 @@
 import { type EventNames, guardListeners, offAbort, onAbort, type OptionNames } from "@tutti/stdx";
 import { EventEmitter } from "eventemitter3";
 import { inBackground } from "../client/background.ts";
+import { ignore } from "../client/composite-calls.ts";
 import { whenWritable } from "../client/when-writable.ts";
 import { inMicrotask } from "../client/real-timers.ts";
 import type { CallOptions, EventSource, Session } from "../client/session.ts";
@@ -241,7 +242,7 @@ async function ownPartition(
     onAcquired(lease);
     await firstAbort(stop, lease.signal);
     onReleased();
-    await lease.release();
+    await lease.release().catch(ignore("not-read-only"));
   }
 }
 

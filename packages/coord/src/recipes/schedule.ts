@@ -4,6 +4,7 @@ import { checked } from "../client/call-options.ts";
 import { ignore } from "../client/composite-calls.ts";
 import { warnOfSession } from "../client/session-warnings.ts";
 import type { CallOptions, Session } from "../client/session.ts";
+import { whenWritable } from "../client/when-writable.ts";
 import type { Transaction } from "../client/transaction.ts";
 import { CoordError } from "../coord-error.ts";
 import { childPath, parentOf } from "../core/zookeeper-path.ts";
@@ -115,7 +116,7 @@ export function startSchedule(session: Session, path: string, options: ScheduleO
       if (!hasCode(thrown, "no-node", "session-expired", "connection-lost", "not-read-only")) throw thrown;
     }
   };
-  const stopped = election.run(lead, { signal: stop.signal }).then(
+  const stopped = whenWritable(session, () => election.run(lead, { signal: stop.signal }), stop.signal).then(
     () => undefined,
     (thrown: unknown) => {
       const error = CoordError.from(thrown, "system-error");

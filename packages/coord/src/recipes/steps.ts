@@ -1,6 +1,7 @@
 import { offAbort, onAbort, timerMsMax } from "@tutti/stdx";
 import type { CallOptions, Created, CreateOptions, Data, Session } from "../client/session.ts";
-import { createMarked } from "../client/protected-create.ts";
+import { createMarked, findMarked } from "../client/protected-create.ts";
+import type { CoordError } from "../coord-error.ts";
 import { isFinal, type SessionState } from "../core/client/session-state.ts";
 import { parentOf } from "../core/zookeeper-path.ts";
 import { hasCode } from "./recipe-options.ts";
@@ -60,17 +61,24 @@ export async function whileSessionLasts(
   }
 }
 
-/** Deletes an ephemeral node of the session `owner`. Does nothing if that session is over. */
+/**
+ * Deletes an ephemeral node of the session `owner`. Does nothing if that session is over. On a read-only server it
+ * rejects, and deletes the node later.
+ */
 export async function deleteOwnNode(session: Session, path: string, owner: bigint): Promise<void> {
   if (session.id !== owner) return;
   const remove = (signal: AbortSignal): Promise<void> => deleteReliably(inBackground(session), path, { signal });
   try {
     await whileSessionLasts(session, remove);
   } catch (thrown) {
-    if (!hasCode(thrown, "not-read-only")) throw thrown;
-    // A session can stay with a read-only server without a limit, so the caller does not wait for this.
-    whileSessionLasts(session, (signal) => whenWritable(session, () => remove(signal), signal)).catch(() => undefined);
+    if (hasCode(thrown, "not-read-only")) cleanUpLater(session, remove);
+    throw thrown;
   }
+}
+
+/** Runs a cleanup once the session has a writable server. That can take any time, so the caller does not wait. */
+function cleanUpLater(session: Session, cleanUp: (signal: AbortSignal) => Promise<void>): void {
+  whileSessionLasts(session, (signal) => whenWritable(session, () => cleanUp(signal), signal)).catch(() => undefined);
 }
 
 /** Like `deleteOwnNode`, for a name that other sessions use, too. Checks the owner before each attempt. */
@@ -128,10 +136,20 @@ export async function createMarkedWithParents(
     try {
       return await createMarked(session, node, data, options);
     } catch (thrown) {
+      // The create may be applied, but a read-only server rejects the search for its node.
+      if (hasCode(thrown, "not-read-only") && (thrown as CoordError).operation === "sync")
+        deleteMarkedLater(inBackground(session), node.parent, node.mark);
       if (!hasCode(thrown, "no-node") || attempt === attemptsMax) throw thrown;
       await createContainer(session, { path: node.parent, root: node.root ?? node.parent }, limitsOf(options));
     }
   }
+}
+
+function deleteMarkedLater(session: Session, parent: string, mark: string): void {
+  cleanUpLater(session, async (signal) => {
+    const found = await findMarked(session, parent, mark, { signal });
+    if (found !== undefined) await deleteReliably(session, found.path, { signal });
+  });
 }
 
 /** Creates an ephemeral node with a fixed name. Returns false if another client owns it. */
