@@ -57,9 +57,8 @@ export function createHost(connections: ContextConnections, scans: ScanFinder): 
         const deadline =
           run.scope.deadline < Infinity && sql.includes("tutti_deadline()") ? run.scope.deadline : undefined;
         if (deadline !== undefined) await connection.run(`SET VARIABLE tutti_deadline = ${Math.ceil(deadline)}`);
-        const isComputedFirst = "kind" in source && run.attempt?.isComputedFirst === true;
-        const isWhole = isComputedFirst ? mayRestart : (hasExtraRows && !isAsWritten) || hasCopies() || isSmall;
-        return await use(isComputedFirst && !mayRestart ? await stored(sql, connection) : sql, connection, isWhole);
+        const mayFallBack = mayRestart && "kind" in source && run.attempt?.mayFailLate === true;
+        return await use(sql, connection, mayFallBack || (hasExtraRows && !isAsWritten) || hasCopies() || isSmall);
       });
     const attemptWithCopies = async (): Promise<T> => {
       try {
@@ -117,12 +116,6 @@ export function createHost(connections: ContextConnections, scans: ScanFinder): 
       }
     },
   };
-}
-
-/** Computes a result into a table, which can spill and ends with its connection. Returns the query that reads it. */
-async function stored(query: string, connection: EngineConnection): Promise<string> {
-  await connection.run(`CREATE OR REPLACE TEMP TABLE tutti_result AS ${query}`);
-  return "SELECT * FROM tutti_result";
 }
 
 /** The engine plans a query twice to stream it, which takes longer than to read a text file of this size. */

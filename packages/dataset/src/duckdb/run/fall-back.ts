@@ -18,7 +18,7 @@ export async function runOrFallBack<T>(
   const fallback = fallbackOf(plan);
   if (fallback === undefined) return await work(plan, run);
   const first = new FirstAttempt();
-  const attempt = { isComputedFirst: mayFailLate(plan), onRowsTaken: first.makeFinal, onSuccess: first.makeFinal };
+  const attempt = { mayFailLate: mayFailLate(plan), onRowsTaken: first.makeFinal, onSuccess: first.makeFinal };
   try {
     return await first.run(() => work(plan, { ...run, attempt }));
   } catch (thrown) {

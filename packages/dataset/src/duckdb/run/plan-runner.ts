@@ -33,6 +33,7 @@ import { fileFormOf, notFinite } from "../write/file-form.ts";
 import { dataSourcesOf, scansIn } from "./open-leaves.ts";
 import { committedPlace } from "../write/check-save.ts";
 import { explainFailure } from "./explain-failure.ts";
+import { FirstParts } from "./first-parts.ts";
 import { ignoresLateData } from "../scan/late-data.ts";
 
 export interface RunnerTools {
@@ -65,7 +66,7 @@ export class PlanRunner {
   async *batches(): AsyncGenerator<ColumnBatch> {
     const plan = this.#plan;
     const run = this.#run;
-    const { host, stages } = this.#tools;
+    const { stages } = this.#tools;
     let rowCount = 0;
     try {
       const rowsMax = rowsMaxOf(plan, (id) => run.local.get(id)?.rowCount ?? run.keptRowCount?.(id));
@@ -77,7 +78,7 @@ export class PlanRunner {
       // A whole result can restart, so it need not wait for pinned calls.
       const gainsNothingFromStream = isBlocking(plan) || isSmallCache || admission?.blocksPinnedCalls === true;
       const isShort = rowsMax < streamedRowsMin || (run.keepsAllRows === true && gainsNothingFromStream);
-      for await (const batch of (physical && stages?.run(physical, run)) ?? host.stream(plan, run, isShort)) {
+      for await (const batch of (physical && stages?.run(physical, run)) ?? this.#stream(isShort)) {
         rowCount += batch.rowCount;
         yield batch;
       }
@@ -85,6 +86,18 @@ export class PlanRunner {
     } catch (thrown) {
       await this.#recover(thrown, { mayRepeat: rowCount === 0 });
       return yield* this.batches();
+    }
+  }
+
+  async *#stream(isShort: boolean): AsyncGenerator<ColumnBatch> {
+    const run = this.#run;
+    const { host } = this.#tools;
+    if (isShort || run.keepsAllRows === true) return yield* host.stream(this.#plan, run, isShort);
+    const parts = new FirstParts(host);
+    try {
+      yield* host.stream(await parts.compute(this.#plan, run), run);
+    } finally {
+      await parts.drop();
     }
   }
 
@@ -132,13 +145,19 @@ export class PlanRunner {
     const physical = isLocal ? undefined : await stages?.cut(plan, run);
     if (stages !== undefined && physical !== undefined) return await stages.stage(physical, staging, run);
     const { signal } = run.scope;
-    return await host.execute(
-      plan,
-      (query, connection) =>
-        stageRows(query, staging, { connection, partition: 0, signal, onWrite: run.attempt?.onRowsTaken }),
-      run,
-      { mayRestart: "files" in staging },
-    );
+    const mayRestart = "files" in staging;
+    const parts = new FirstParts(host);
+    try {
+      return await host.execute(
+        mayRestart ? plan : await parts.compute(plan, run),
+        (query, connection) =>
+          stageRows(query, staging, { connection, partition: 0, signal, onWrite: run.attempt?.onRowsTaken }),
+        run,
+        { mayRestart },
+      );
+    } finally {
+      await parts.drop();
+    }
   }
 
   async #copy(target: CopyTarget): Promise<WrittenFiles> {

@@ -1,12 +1,14 @@
 import type { Executor, JobGraph } from "@tutti/runtime";
 import type { QueryRun, StagedRows } from "../../frame/session/frame-engine.ts";
 import type { ColumnBatch } from "../../plan/column-batch.ts";
+import { ContextWarnings } from "../../base/context-warnings.ts";
 import { retryLostOutputs } from "../../base/retry-lost-outputs.ts";
 import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { walkPlan } from "../../plan/walk-plan.ts";
+import { mayCutExtraRows, withoutResult, withSafeLastStage } from "../../plan/physical/sink-stages.ts";
 import { cutPlan } from "../../plan/physical/cut-plan.ts";
 import { fixTime } from "../../plan/physical/fix-time.ts";
-import type { Branch, LeafPlan, PhysicalPlan, PhysicalStage } from "../../plan/physical/physical-plan.ts";
+import type { LeafPlan, PhysicalPlan } from "../../plan/physical/physical-plan.ts";
 import { fromEngine } from "../connection/engine-error.ts";
 import { openFragmentDirectory } from "../../files/fragment-directory.ts";
 import { parquetOf, writePieces } from "./parquet-pieces.ts";
@@ -137,10 +139,14 @@ export function createPartitionedRuns(options: PartitionedOptions, host: EngineH
     },
     copy: async (physical, target, run) =>
       filesOfTasks((await runJob(physical, run, target)).flat() as CopiedFile[], target.form),
-    async stage(physical, staging, run) {
+    async stage(given, staging, run) {
+      const onRowsTaken = "files" in staging ? undefined : run.attempt?.onRowsTaken;
+      const physical = onRowsTaken === undefined ? given : withSafeLastStage(given);
+      // A cut value fails a strict job only at its end, so a trial must find it before the sink gets rows.
+      if (onRowsTaken !== undefined && ContextWarnings.failsOn("TUTTI_CHANGED_DATA") && mayCutExtraRows(physical))
+        await runJob(withoutResult(physical), run);
       const results = await runJob(physical, run, staging).catch(async (thrown: unknown) => {
-        const onRowsTaken = run.attempt?.onRowsTaken;
-        if (onRowsTaken === undefined || "files" in staging) throw thrown;
+        if (onRowsTaken === undefined) throw thrown;
         // The warnings of tasks arrive after the job. Another failure came before the sink got rows if the job also
         // fails without the rows of its last stage.
         if (fromEngine(thrown).code === "warning-as-error") onRowsTaken();
@@ -152,16 +158,6 @@ export function createPartitionedRuns(options: PartitionedOptions, host: EngineH
       return { results: staged.flatMap((one) => one.results), rowCount };
     },
   };
-}
-
-/** Returns the same stages, of which the last one computes nothing. */
-function withoutResult({ stages }: PhysicalPlan): PhysicalPlan {
-  const last = stages.at(-1) as PhysicalStage;
-  const branches = last.branches.map((branch): Branch => ({
-    ...branch,
-    plan: { kind: "limit", input: branch.plan, count: 0, offset: 0, schema: last.schema },
-  }));
-  return { stages: stages.with(-1, { ...last, branches }) };
 }
 
 /**

@@ -78,8 +78,8 @@ export interface QueryRun {
 
 /** One of the two plans that a query may try. */
 export interface PlanAttempt {
-  /** True if the whole result must exist before its first row is handed out, because a fallback would repeat rows. */
-  readonly isComputedFirst?: boolean;
+  /** True if the steps that may fail must end before a row is handed out, because a fallback would repeat rows. */
+  readonly mayFailLate?: boolean;
   /** Is called if a sink may have taken rows, which rules out a fallback. */
   readonly onRowsTaken?: () => void;
   /** Is called once the plan has succeeded, before a commit. It may throw. */

@@ -1,7 +1,11 @@
+import { memoize } from "../../base/memoize.ts";
 import { mayFail } from "../failures.ts";
-import type { ResolvedPlan } from "../resolved-plan.ts";
+import { isCorrelated } from "../physical/correlation.ts";
+import { isUnseededRandom, isUserCall } from "../plan-traits.ts";
+import type { Resolved, ResolvedPlan } from "../resolved-plan.ts";
 import { isBlocking } from "../row-bound.ts";
-import { expressionsOf, isUnionAll, nodesOf } from "../walk-plan.ts";
+import { someExpression } from "../walk-expression.ts";
+import { expressionsOf, inputsOf, isUnionAll, nodesOf, partsOf } from "../walk-plan.ts";
 
 /** Returns the nodes that stop later filters, so that they may compute rows that the result does not need. */
 export function nodesWithExtraRows(plan: ResolvedPlan): readonly ResolvedPlan[] {
@@ -10,8 +14,41 @@ export function nodesWithExtraRows(plan: ResolvedPlan): readonly ResolvedPlan[] 
 
 /** True if a node that stops filters may fail on an unneeded row after the query has returned its first rows. */
 export function mayFailLate(plan: ResolvedPlan): boolean {
-  if (isBlocking(plan) || !nodesOf(plan).some(hasEarlyRows)) return false;
+  return !isBlocking(plan) && nodesOf(plan).some(hasEarlyRows) && mayFailOnExtraRows(plan);
+}
+
+/** True if a node that stops filters may fail on an unneeded row. */
+export function mayFailOnExtraRows(plan: ResolvedPlan): boolean {
   return nodesWithExtraRows(plan).some((node) => nodesOf(node).some(mayFailOnRow));
+}
+
+/**
+ * Returns subplans that contain all nodes which may fail on an unneeded row. They include the cheap operators above
+ * those nodes, because the engine needs them to skip columns and keys.
+ */
+export function partsToComputeFirst(plan: ResolvedPlan): readonly ResolvedPlan[] {
+  const isPart: (node: ResolvedPlan) => boolean = memoize((node: ResolvedPlan) =>
+    isCheap(node) ? inputsOf(node).every((input) => isPart(input)) : wholeKinds.has(node.kind),
+  );
+  const parts: ResolvedPlan[] = [];
+  const reached = new Set([plan]);
+  for (const node of reached) {
+    if (!isPart(node) || isCorrelated(node)) for (const part of partsOf(node)) reached.add(part);
+    else if (mayFailOnExtraRows(node)) parts.push(node);
+  }
+  return parts;
+}
+
+/** The engine computes these nodes whole even for a reader that wants only their first rows. */
+const wholeKinds: ReadonlySet<ResolvedPlan["kind"]> = new Set(["aggregate", "sort", "distinct", "shared"]);
+
+/** True if a node usually costs no more than its inputs, and all its uses may see the same values. */
+function isCheap(node: ResolvedPlan): boolean {
+  const has = (test: (one: Resolved) => boolean): boolean =>
+    expressionsOf(node).some((expression) => someExpression(expression, test));
+  if (has(isUserCall) || has(isUnseededRandom)) return false;
+  if (node.kind === "join") return has((one) => one.kind === "call" && one.name === "eq");
+  return node.kind === "project" || node.kind === "filter" || node.kind === "limit" || isUnionAll(node);
 }
 
 /** True if a node can return rows before all operators below it have read their input. */

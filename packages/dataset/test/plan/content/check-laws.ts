@@ -91,6 +91,9 @@ export async function checkLaws({ numRuns, seed = 1 }: PlanRuns): Promise<{ with
       if (!(await frame.isEmpty())) counts.withRows += 1;
       if (await hasVaryingStep(frame)) {
         counts.varying += 1;
+        const fallible = build(whole, steps, read(whole, "rows").withColumn("b", expr("int(string(b))")));
+        const [passed, all] = await partsInLoop(fallible, { other: read(whole, "other"), condition });
+        expect(passed, `in a loop (${condition}), ${label}`).toBe(all);
         if (lawInStages === undefined) continue;
         const broken = laws[lawInStages]?.(inStages, { other: read(staged, "other"), condition });
         expect(await broken?.collect(), `in stages: ${lawInStages} (${condition}), ${label}`).toEqual([]);
@@ -122,6 +125,21 @@ async function writeInputs(tutti: Context, directory: string): Promise<void> {
   const other = tutti.sparkSql`
     select int(nullif(id, 8) - 4) as a, int(id * 2 % 9 - 4) as b, int(nullif(id * 4 % 9, 3) - 4) as c from range(9)`;
   await other.write.parquet(path.join(directory, "other"));
+}
+
+/**
+ * Reads a frame twice in one loop: split by a condition, and whole. `other` streams between the uses, so the loop
+ * computes each of them first in a query of its own.
+ */
+async function partsInLoop(frame: DataFrame, { other, condition }: Parameters<Law>[1]): Promise<readonly string[]> {
+  const tagged = (rows: DataFrame, use: number): DataFrame => rows.withColumn("use", lit(use));
+  const united = tagged(frame.filter(expr(condition)), 0)
+    .union(tagged(other, 2))
+    .union(tagged(frame.filter(expr(`not coalesce(${condition}, false)`)), 0))
+    .union(tagged(frame, 1));
+  const uses: unknown[][][] = [[], []];
+  for await (const { use, ...row } of united) uses[Number(use)]?.push(Object.values(row));
+  return uses.map(sortedLines);
 }
 
 async function hasVaryingStep(frame: DataFrame): Promise<boolean> {

@@ -1,0 +1,89 @@
+import { appendFileSync, statSync } from "node:fs";
+import path from "node:path";
+import { scratchFolder } from "@tutti/testkit";
+import { afterAll, describe, expect, test } from "vitest";
+import { col, createContext, expr, struct, t, type Context, type DataFrame } from "../../../src/index.ts";
+import { collectWarnings } from "../../collect-warnings.ts";
+
+const whole = createContext({ engineThreads: 2 });
+afterAll(() => whole.close());
+
+/** Returns 100 sales and a note, whose text is no integer. */
+const entries = (tutti: Context): DataFrame =>
+  tutti.sparkSql`
+  select id, if(id < 100, 'sale', 'note') as kind, if(id < 100, '5', 'n/a') as text from range(101)`.cache();
+const parse = (frame: DataFrame): DataFrame => frame.withColumn("text", expr("int(text)"));
+const isSale = expr<boolean>("kind = 'sale'");
+
+describe("a loop", () => {
+  const rows = entries(whole);
+  const sales = parse(rows.filter(isSale)).dropDuplicates("id");
+  const lookUp = (frame: DataFrame, name: string): DataFrame =>
+    frame.join(sales.select("id", col("text").as(name)), "id", "left");
+  /** The query fails if it runs far ahead of its reader. */
+  const long: DataFrame = whole.sparkSql`
+    select id, 'sale' as kind, int(if(id < 5000000, 1, raise_error('too far'))) as text from range(100000000000)`;
+
+  async function loopOver(frame: DataFrame, rowsMax: number = Infinity): Promise<readonly unknown[]> {
+    const seen: unknown[] = [];
+    for await (const row of frame) if (seen.push(row) === rowsMax) break;
+    return seen;
+  }
+
+  test.each([
+    ["a union with filtered unique rows", () => sales.filter(expr("text > 0")).union(long)],
+    ["two lookups in one frame", () => lookUp(lookUp(long, "a"), "b")],
+  ])("over %s starts before its result is complete", async (_, frameOf) => {
+    const { result, warnings } = await collectWarnings(() => loopOver(frameOf(), 1));
+    expect(result).toHaveLength(1);
+    expect(warnings).toEqual([]);
+  });
+
+  test("gets each row once if a later part of a union fails on an unneeded row", async () => {
+    const earlier: DataFrame = whole.sparkSql`select id, 'sale' as kind, 1 as text from range(300000)`;
+    const frame = earlier.union(parse(rows).dropDuplicates("id").filter(isSale));
+    const { result, warnings } = await collectWarnings(() => loopOver(frame));
+    expect(result.length).toBe(300_100);
+    expect(warnings).toEqual([expect.stringContaining("ran again with its filters first")]);
+  });
+
+  test("sees one time in the parts that are computed first and in the others", async () => {
+    const stamp = (frame: DataFrame): DataFrame => frame.select(expr("string(current_timestamp())").as("time"));
+    const times = await loopOver(stamp(sales.filter(expr("text > 0"))).union(stamp(rows)));
+    expect(new Set(times.map((row) => JSON.stringify(row))).size).toBe(1);
+  });
+});
+
+describe("a sink without transactions gets each row once if the last stage", () => {
+  const options = { partitionedPlans: "always", partitionCount: 2 } as const;
+
+  async function countSales(frame: DataFrame): Promise<number> {
+    const file = path.join(scratchFolder(), "rows");
+    const sales = frame.dropDuplicates("id").filter(isSale);
+    await sales.write.to({
+      name: "counter",
+      begin: () => ({
+        part: null,
+        async write(batches: AsyncIterable<readonly unknown[]>) {
+          for await (const batch of batches) appendFileSync(file, "x".repeat(batch.length));
+          return null;
+        },
+        commit: () => undefined,
+        abort: () => undefined,
+      }),
+    });
+    return statSync(file).size;
+  }
+
+  test("fails on an unneeded row", async () => {
+    await using staged = createContext(options);
+    expect(await countSales(parse(entries(staged).dropDuplicates("id")))).toBe(100);
+  });
+
+  test("of a strict job cuts an unneeded value", async () => {
+    await using strict = createContext({ ...options, failOnWarnings: ["TUTTI_CHANGED_DATA"] });
+    const rows = entries(strict).withColumn("text", expr("if(kind = 'sale', 1d, 1.5d)"));
+    const declared = rows.dropDuplicates("id").as(struct({ id: t.long, kind: t.string, text: t.int }));
+    expect(await countSales(declared)).toBe(100);
+  });
+});
