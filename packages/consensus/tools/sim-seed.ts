@@ -82,6 +82,7 @@ async function runOnce(
     slow,
     ...(far && { roundTripMsMax: 500, overloads: true }),
     losesFiles: name === undefined,
+    restarts: name === undefined && !slow && !far && !versions && seed % 2 === 0,
     ...(versions && { workload: createDeployedWorkload(name) }),
   });
   const { events, commits, calls, isBeyondBudget } = report;

@@ -36,6 +36,7 @@ import { StackNode, type StackShape } from "./stack-node.ts";
 import type { StackWorkload } from "./stack-workload.ts";
 import { storeWorkload } from "./store-machine.ts";
 import { membersOfSpare } from "./reconfiguring.ts";
+import { restartFault, scheduleRestarts } from "./restart-fault.ts";
 import { streamOf } from "./stream-of.ts";
 import { createTrace, type Trace } from "./trace.ts";
 import { Digests, simulatedClient } from "./witness.ts";
@@ -57,6 +58,7 @@ const optionNames: OptionNames<StackOptions<Machine>> = {
   roundTripMsMax: true,
   overloads: true,
   losesFiles: true,
+  restarts: true,
   workload: true,
   wire: true,
   plant: true,
@@ -99,6 +101,11 @@ export interface StackOptions<M extends Machine> {
   readonly overloads?: boolean;
   /** Also deletes and truncates the files of a replica, singly or all of a kind. Default false. */
   readonly losesFiles?: boolean;
+  /**
+   * Also closes replicas under load, and starts them with other limits, sizes of segments and intervals of snapshots.
+   * Default false.
+   */
+  readonly restarts?: boolean;
   /** Virtual time with faults. Default 4000. */
   readonly durationMs?: number;
   /** Extends the time with faults until this many events have run. Default 0. */
@@ -215,6 +222,7 @@ export async function runStackSimulation<M extends Machine>(options: StackOption
       span.endMs += world.nowMs;
     }
     nemesis.start();
+    if (options.script === undefined && options.restarts === true) scheduleRestarts(stack, hasEnded);
     if (options.script === undefined) clients.start(hasEnded, isFar ? tickMsDefault / shortTickMs : 1);
     if (options.script === undefined && reconfigures) clients.startReconfiguring(hasEnded);
     await world.run(span.endMs);
@@ -310,6 +318,7 @@ function createStackNemesis<M extends Machine>(
       mayDamage,
     }),
     ...(options.slow === true ? slowFaults({ world, nodes }) : []),
+    ...(script === undefined ? [] : [restartFault(nodes)]),
   ];
   if (script !== undefined) {
     for (const sequence of repeatedIn(script.events)) {
@@ -352,10 +361,12 @@ function createStack<M extends Machine>(
     ...options.zab,
     ...(quorum === undefined ? {} : { quorum }),
   };
-  const protocol = simProtocols[options.protocol ?? "zab"](given);
   const settings: StackShape = {
     members: { voters: ids.slice(0, voters), observers: ids.slice(voters, voters + observers) },
-    protocol: plant === undefined ? protocol : plantedProtocol(protocol, plant),
+    protocolWith: (limits) => {
+      const protocol = simProtocols[options.protocol ?? "zab"]({ ...given, ...limits });
+      return plant === undefined ? protocol : plantedProtocol(protocol, plant);
+    },
     tickMs: isFar ? tickMsDefault : shortTickMs,
     snapshotEntries: shape.nextUnit() < 0.3 ? 1 << 30 : 20 + shape.nextBelow(100),
     segmentBytes: 2048 << shape.nextBelow(5),
@@ -506,12 +517,14 @@ function startAll<M extends Machine>({ world, checker }: Stack<M>, beginners: nu
 function furtherCounts<M extends Machine>({ world, nodes }: Stack<M>): FaultCounts {
   const hosts = world.ids.map((id) => world.host(id));
   const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
+  const restart = sum([...nodes.values()].map((node) => node.counts.restarts));
   const network = Object.entries(world.network.counts).map(([name, count]) => [`network ${name}`, count] as const);
   return {
     ...Object.fromEntries(network),
     sectorLost: sum(hosts.map(({ cuts }) => cuts.lostSectors)),
     sectorTorn: sum(hosts.map(({ cuts }) => cuts.tornSectors)),
     diskFailed: sum(hosts.map(({ failureCount }) => failureCount)),
+    ...(restart > 0 && { restart }),
     stoppedByDisk: sum([...nodes.values()].map((node) => node.counts.stops)),
     damageFound: sum([...nodes.values()].map((node) => node.counts.repairs)),
   };

@@ -3,6 +3,7 @@ import type { LoggedConfiguration, Members } from "../core/configuration.ts";
 import type { Entry } from "../core/entry.ts";
 import type { ReplicaMessage } from "../core/messages.ts";
 import type { CoreStatus } from "../core/replica-core.ts";
+import type { ZabOptions } from "../core/zab/zab-options.ts";
 import { formatZxid, type Zxid } from "../core/zxid.ts";
 import { ConsensusError } from "../consensus-error.ts";
 import type { Companion } from "../driver/companion.ts";
@@ -23,10 +24,17 @@ import { type Ballast, withBallast } from "./with-ballast.ts";
 import { createWitness, type Digests, encodeRequest, type Witness } from "./witness.ts";
 import { reportingRecords } from "./sim-protocols.ts";
 
-/** Settings that all replicas of a run share. */
+/** Settings that may differ between the members of an ensemble. */
+export interface OwnSettings {
+  readonly snapshotEntries?: number;
+  readonly segmentBytes?: number;
+  readonly limits: Partial<ZabOptions>;
+}
+
+/** Settings with which all replicas of a run begin. */
 export interface StackShape {
   readonly members: Members;
-  readonly protocol: Protocol;
+  readonly protocolWith: (limits: Partial<ZabOptions>) => Protocol;
   readonly tickMs: number;
   readonly snapshotEntries: number;
   readonly segmentBytes: number;
@@ -57,12 +65,13 @@ export interface Running<M extends Machine> {
 export class StackNode<M extends Machine> extends SimVictim {
   /** Requests made at this node that have not ended. */
   readonly open: Set<string> = new Set<string>();
-  readonly counts: { stops: number; repairs: number } = { stops: 0, repairs: 0 };
+  readonly counts: { stops: number; repairs: number; restarts: number } = { stops: 0, repairs: 0, restarts: 0 };
   /** The index of its code in the `versions` of the workload. */
   versionIndex = 0;
   readonly #options: StackNodeOptions<M>;
   #running: Running<M> | undefined;
   #failuresBefore = 0;
+  #ownSettings: OwnSettings = { limits: {} };
   /** Newest configuration in its log, as last seen. */
   #configuration: LoggedConfiguration | undefined;
   /** End of its durable log, as last seen. */
@@ -98,6 +107,26 @@ export class StackNode<M extends Machine> extends SimVictim {
     else restart();
   }
 
+  /** Closes the replica, which must end all its calls, and starts it again. Returns false if it does not run. */
+  restart(settings: OwnSettings): boolean {
+    if (this.running === undefined) return false;
+    const { process, replica } = this.running;
+    this.#ownSettings = settings;
+    this.counts.restarts += 1;
+    const closeAndStart = async (): Promise<void> => {
+      this.#running = undefined;
+      await replica.close().catch((thrown: unknown) => {
+        if (this.host.failureCount === this.#failuresBefore) throw thrown;
+      });
+      if (!process.isAlive) return;
+      assert(this.open.size === 0, `the close of replica ${this.id} ends its calls`);
+      this.crash();
+      this.start();
+    };
+    process.turn(() => void closeAndStart().catch((thrown: unknown) => this.#options.world.fail(thrown)));
+    return true;
+  }
+
   /** The program of the process, run by the world. */
   async main(process: SimProcess): Promise<void> {
     const { checker, shape, workload, world, digests, onApply } = this.#options;
@@ -122,7 +151,7 @@ export class StackNode<M extends Machine> extends SimVictim {
       },
     });
     const { storage, transport, clock, id } = process;
-    const { plant, ballast, ...settings } = shape;
+    const { plant, ballast, protocolWith, limits, ...settings } = { ...shape, ...this.#ownSettings };
     try {
       const given = {
         id,
@@ -131,7 +160,7 @@ export class StackNode<M extends Machine> extends SimVictim {
         clock,
         ...settings,
         ...(machine instanceof TypedCompanion && { companion: witnessed(machine, process) }),
-        protocol: reportingRecords(shape.protocol, checker),
+        protocol: reportingRecords(protocolWith(limits), checker),
       };
       const replica = await openReplica({ ...given, storage: plant?.disk?.(storage) ?? storage });
       if (!process.isAlive) return;

@@ -1,6 +1,6 @@
 import { scaled, scaledSeeds } from "@tutti/testkit";
 import { describe, expect, test } from "vitest";
-import { simulateStack, type SimProtocol, type StackReport } from "../../src/sim/index.ts";
+import { replayScenario, simulateStack, type SimProtocol, type StackReport } from "../../src/sim/index.ts";
 
 const seeds = scaledSeeds(2);
 const durationMs = scaled(1500, 4000);
@@ -40,3 +40,16 @@ test.each(protocols)(
     }
   },
 );
+
+test.each(protocols)("%s: the same holds while replicas close and return with other settings", async (protocol) => {
+  for (const seed of seeds) {
+    const { violation } = await simulateStack({ seed, protocol, durationMs, restarts: true });
+    expect(violation, `SEED=${seed}`).toBeUndefined();
+  }
+});
+
+test("the scenario of a run repeats its restarts", async () => {
+  const { faults, scenario, traceHash } = await simulateStack({ seed: 7, durationMs: 1000, restarts: true });
+  expect(faults["restart"]).toBeGreaterThan(0);
+  expect((await replayScenario(scenario)).traceHash).toBe(traceHash);
+});
