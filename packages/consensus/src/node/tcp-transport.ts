@@ -357,7 +357,8 @@ class LinkHub implements Transport, TransportPort {
 
   /**
    * Uses a link until it ends. A new link replaces the old one of the same peer, because the peer has given that one
-   * up.
+   * up, or because both members have dialed. The link of the larger member then wins, even if the other one works: each
+   * end must choose the same link without asking the other.
    */
   async #add(peer: NodeId, link: Link): Promise<void> {
     const listener = this.#listener;

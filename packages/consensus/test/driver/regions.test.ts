@@ -33,6 +33,17 @@ describe.each([zab(), paxos(), slotPaxos()])("$name", (protocol) => {
     await expect(ensemble.finish(transfer)).rejects.toMatchObject({ code: "transfer-failed" });
   });
 
+  test.each(["is silent", "has died"])("a transfer to a member that %s fails before its timeout", async (state) => {
+    const ensemble = await VirtualEnsemble.start(protocol);
+    const { leader, world } = ensemble;
+    const [successor = 0] = ensemble.followers;
+    if (state === "is silent") world.host(successor).stop(60_000, false);
+    else world.end(successor, "kill");
+    const transfer = ensemble.replica(leader).transferLeadership(successor);
+    await expect(ensemble.finish(transfer)).rejects.toMatchObject({ code: "transfer-failed" });
+    expect(await ensemble.finish(ensemble.write(leader, 1))).toBe("ok");
+  });
+
   test("two distant candidates do not keep taking a near voter from each other", async () => {
     const roundTripMs = (...ends: number[]): number => (ends.includes(3) ? 0 : 500);
     for (const seed of [1, 2, 3, 4, 5]) {
