@@ -17,6 +17,19 @@ test.each(["zab", "paxos"] as const)(
   },
 );
 
+test.each(["zab", "paxos"] as const)(
+  "%s: the same holds with slow readers, unequal servers and closes",
+  async (protocol) => {
+    for (const seed of scaledSeeds(3))
+      expect((await simulateServers({ seed, protocol, isStrained: true })).violation, `SEED=${seed}`).toBeUndefined();
+  },
+);
+
+test("a strained run fills and overflows send buffers, and closes servers", async () => {
+  const { faults } = await simulateServers({ seed: 21, isStrained: true });
+  for (const kind of ["line full", "line overflowed", "closed"]) expect(faults[kind], kind).toBeGreaterThan(0);
+});
+
 test("the same seed always gives the same run", async () => {
   const once = await simulateServers({ seed: 1 });
   const again = await simulateServers({ seed: 1 });

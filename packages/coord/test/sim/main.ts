@@ -47,6 +47,7 @@ for (let seed = base; seed < base + count; seed += 1) {
     seed,
     protocol,
     losesFiles: plant === undefined,
+    isStrained: plant === undefined && seed % 2 === 0,
     trace: values.trace,
     ...(values.far ? { roundTripMsMax: 500 } : {}),
     ...(values.duration ? { durationMs: Number(values.duration) } : {}),

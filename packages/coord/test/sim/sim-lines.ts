@@ -1,13 +1,14 @@
 import type { SimProcess, SimWorld } from "@tutti/consensus/sim";
 import type { Prng } from "@tutti/stdx";
 import type { ByteChannel, ByteChannelListener } from "../../src/ports/byte-channel.ts";
-import type { ConnectionHost } from "../../src/ports/connection-host.ts";
+import type { ConnectionHost, SendOutcome } from "../../src/ports/connection-host.ts";
 
 /** The server's end of a connection. */
 export interface ServerEnd {
   receive(bytes: Uint8Array): void;
   /** Called when the server has processed all data and no incomplete frame is left. */
   processed(): void;
+  drained(): void;
   disconnected(): void;
 }
 
@@ -21,7 +22,14 @@ interface LinesOptions {
   readonly world: SimWorld;
   readonly chance: Prng;
   readonly listening: (serverId: number) => Listening | undefined;
+  /** Unread bytes above which a server's send buffer is full. Infinite: clients always read fast enough. */
+  readonly unreadBytesFull: number;
+  /** Buffers overflow only until this time, because even the replies of the final probe can exceed their limit. */
+  readonly overflowsUntilMs: number;
 }
+
+/** Unread bytes beyond a full buffer at which a server closes the connection. */
+const overflowBytes = 200;
 
 /** The client's end of a connection. */
 export interface SimLine extends ByteChannel {
@@ -40,7 +48,7 @@ export interface LineCut {
  * may break at any time.
  */
 export class SimLines {
-  readonly counts = { dialed: 0, refused: 0, held: 0, cut: 0, halfOpen: 0 };
+  readonly counts = { dialed: 0, refused: 0, held: 0, cut: 0, halfOpen: 0, full: 0, overflowed: 0 };
   readonly #options: LinesOptions;
   readonly #lines = new Set<Line>();
   readonly #delayMeanMs: number;
@@ -60,7 +68,7 @@ export class SimLines {
       serverId,
       delayMeanMs: this.#delayMeanMs,
       pieceShare: this.#pieceShare,
-      onRefused: () => void (this.counts.refused += 1),
+      counts: this.counts,
       onEnd: () => void this.#lines.delete(line),
     });
     this.#lines.add(line);
@@ -101,7 +109,7 @@ interface LineOptions extends LinesOptions {
   readonly serverId: number;
   readonly delayMeanMs: number;
   readonly pieceShare: number;
-  readonly onRefused: () => void;
+  readonly counts: SimLines["counts"];
   readonly onEnd: () => void;
 }
 
@@ -125,6 +133,8 @@ class Line implements SimLine {
   /** Data that arrived while the server does not read. */
   #waiting: (() => void)[] | undefined;
   #isPaused = false;
+  #unreadBytes = 0;
+  #isFull = false;
 
   constructor(options: LineOptions) {
     this.#options = options;
@@ -136,7 +146,7 @@ class Line implements SimLine {
     this.#later(this.#toServer, () => {
       const listening = this.#options.listening(this.serverId);
       if (listening?.process.isAlive !== true) {
-        this.#options.onRefused();
+        this.#options.counts.refused += 1;
         return this.#later(this.#toClient, () => this.#tellClosed());
       }
       this.#listening = listening;
@@ -204,10 +214,11 @@ class Line implements SimLine {
           for (const { piece } of this.#piecesOf(bytes)) {
             this.#later(this.#toClient, () => {
               if (!this.#isClosed) this.#listener?.bytes(piece);
+              this.#countRead(piece.length);
             });
           }
         }
-        return "free";
+        return this.#countSent(bytes.length);
       },
       close: () => {
         this.#end = undefined;
@@ -220,6 +231,28 @@ class Line implements SimLine {
         if (!isPaused) this.#after(0, () => this.#takeWaiting());
       },
     };
+  }
+
+  #countSent(bytes: number): SendOutcome {
+    const { unreadBytesFull, overflowsUntilMs, counts, world } = this.#options;
+    this.#unreadBytes += bytes;
+    if (this.#unreadBytes <= unreadBytesFull) return "free";
+    if (this.#unreadBytes > unreadBytesFull + overflowBytes && world.nowMs < overflowsUntilMs) {
+      counts.overflowed += 1;
+      this.#end = undefined;
+      this.reset();
+      return "cut";
+    }
+    counts.full += 1;
+    this.#isFull = true;
+    return "full";
+  }
+
+  #countRead(bytes: number): void {
+    this.#unreadBytes -= bytes;
+    if (!this.#isFull || this.#unreadBytes > 0) return;
+    this.#isFull = false;
+    this.#listening?.process.turn(() => this.#end?.drained());
   }
 
   #takeWaiting(): void {

@@ -15,7 +15,7 @@ import type { ResolvedOptions } from "../../src/server/server-options.ts";
 import type { Judge } from "./judge.ts";
 import type { Listening, ServerEnd } from "./sim-lines.ts";
 
-/** Configuration that all servers of a run share. */
+/** Configuration of a server. */
 export interface ServerShape {
   readonly members: { readonly voters: readonly number[]; readonly observers: readonly number[] };
   readonly options: ResolvedOptions;
@@ -43,6 +43,7 @@ interface Running extends ReplicatedParts {
   readonly process: SimProcess;
   readonly replica: Replica;
   readonly now: () => Moment;
+  readonly stopTime: () => void;
 }
 
 /** A time on a server's clock, and the time for which its process has run. */
@@ -55,6 +56,7 @@ interface Moment {
 export class SimServer {
   /** Number of faults that have changed bytes on its disk. */
   corruptionCount = 0;
+  closeCount = 0;
   readonly id: number;
   readonly #options: SimServerOptions;
   #running: Running | undefined;
@@ -84,6 +86,20 @@ export class SimServer {
   retire(): void {
     this.#isRetired = true;
     this.#options.world.end(this.id, "kill");
+  }
+
+  /** Closes the server in the order of `CoordServer.close`, and starts it again. */
+  restart(): void {
+    const { running } = this;
+    running?.process.turn(() => {
+      this.closeCount += 1;
+      this.#running = undefined;
+      running.stopTime();
+      running.pipeline.closeAll();
+      // A broken disk can fail the close.
+      const restart = (): void => this.#options.torment().restartSoon(running.process);
+      running.replica.close().then(restart, restart);
+    });
   }
 
   /** The main function of the server's process. */
@@ -131,8 +147,8 @@ export class SimServer {
       });
       parts.replication.connect(parts.pipeline, replica);
       if (replica.status().leader === id) this.#led = now();
-      keepTime({ pipeline: parts.pipeline, replica, options: shape.options, clock });
-      this.#running = { ...parts, process, replica, now };
+      const stopTime = keepTime({ pipeline: parts.pipeline, replica, options: shape.options, clock });
+      this.#running = { ...parts, process, replica, now, stopTime };
       const stopped = await replica.stopped;
       if (stopped !== undefined) throw stopped;
     } catch (thrown) {
@@ -161,6 +177,7 @@ export class SimServer {
           processed: () => {
             if (connection.sessionId !== 0n) this.#lastActive.set(connection.sessionId, now());
           },
+          drained: () => connection.drained(),
           disconnected: () => connection.disconnected(),
         };
       },

@@ -22,6 +22,11 @@ export interface SimulationOptions {
   readonly protocol?: "zab" | "paxos";
   /** Also deletes and truncates the files of a replica, singly or all of a kind. Default false. */
   readonly losesFiles?: boolean;
+  /**
+   * Adds clients that read slowly, servers with unequal settings, and servers that close under load. Default false,
+   * which keeps the runs that find planted mistakes.
+   */
+  readonly isStrained?: boolean;
   /** Gives each link between servers a round trip of up to this time, and uses the default timing. */
   readonly roundTripMsMax?: number;
   /** Virtual time at which the faults end, in ms. Default 1500, and 7000 with `roundTripMsMax`. */
@@ -74,12 +79,13 @@ export async function simulateServers(options: SimulationOptions): Promise<Simul
     violation = thrown instanceof Error ? thrown.message : String(thrown);
     if (options.trace === true && thrown instanceof Error) trace.note(0, "failure", thrown.stack ?? "");
   }
+  const closed = [...ensemble.servers.values()].reduce((sum, { closeCount }) => sum + closeCount, 0);
   return {
     seed: options.seed,
     violation,
     events: world.eventCount,
     counts: { ...judge.counts, ...sumOf(clients.map(({ counts }) => ({ ...counts }))) },
-    faults: { ...torment.counts, ...prefixed("line", lines.counts) },
+    faults: { ...torment.counts, ...prefixed("line", lines.counts), closed },
     traceHash: trace.hash,
     trace: trace.lines,
   };
@@ -95,7 +101,7 @@ function prefixed(prefix: string, counts: Readonly<Record<string, number>>): Rec
   return Object.fromEntries(Object.entries(counts).map(([name, count]) => [`${prefix} ${name}`, count]));
 }
 
-function drawShape(chance: Prng, { protocol = "zab" }: SimulationOptions): ServerShape {
+function drawShape(chance: Prng, { protocol = "zab" }: Pick<SimulationOptions, "protocol">): ServerShape {
   const voterCount = [3, 3, 3, 3, 5, 1][chance.nextBelow(6)] ?? 3;
   const observerCount = chance.nextUnit() < 0.2 ? 1 : 0;
   const ids = Array.from({ length: voterCount + observerCount }, (_, index) => index + 1);
@@ -133,6 +139,14 @@ function withDefaultTiming(shape: ServerShape): ServerShape {
   return { ...shape, options, tickMs: 25, timing: ticksOf({ silenceMs, joinTimeoutMs }), awakeStepMs: 250 };
 }
 
+/** Returns the shape of one server, with its own limits, snapshots and tick. */
+function withOwnSettings(shape: ServerShape, chance: Prng): ServerShape {
+  const { options, segmentBytes, retainedEntriesMax, viewChunkBytes } = drawShape(chance, shape.options);
+  const { tickTimeMs, snapshotTxns, outstandingMax, outstandingPerConnectionMax } = options;
+  const own = { ...shape.options, tickTimeMs, snapshotTxns, outstandingMax, outstandingPerConnectionMax };
+  return { ...shape, options: own, segmentBytes, retainedEntriesMax, viewChunkBytes };
+}
+
 function createEnsemble(options: SimulationOptions, durationMs: number): Ensemble {
   const servers = new Map<number, SimServer>();
   const serverOf = (id: number): SimServer => {
@@ -141,7 +155,7 @@ function createEnsemble(options: SimulationOptions, durationMs: number): Ensembl
     return server;
   };
   const drawn = createSimWorld({ seed: options.seed, ids: [], main: () => undefined });
-  const { roundTripMsMax } = options;
+  const { roundTripMsMax, isStrained = false } = options;
   const isFar = roundTripMsMax !== undefined;
   const nearShape = drawShape(drawn.chance(1), options);
   const shape = isFar ? withDefaultTiming(nearShape) : nearShape;
@@ -159,7 +173,15 @@ function createEnsemble(options: SimulationOptions, durationMs: number): Ensembl
   });
   const trace = createTrace(() => world.nowMs, options.trace === true);
   const judge = new Judge();
-  const lines = new SimLines({ world, chance: world.chance(30), listening: (id) => servers.get(id)?.listening });
+  const strain = world.chance(36);
+  const unreadBytesFull = isStrained ? 20 << strain.nextBelow(5) : Number.POSITIVE_INFINITY;
+  const lines = new SimLines({
+    world,
+    unreadBytesFull,
+    overflowsUntilMs: durationMs,
+    chance: world.chance(30),
+    listening: (id) => servers.get(id)?.listening,
+  });
   const torment = createTorment({
     world,
     members: shape.members,
@@ -175,7 +197,9 @@ function createEnsemble(options: SimulationOptions, durationMs: number): Ensembl
     const onTxn = (zxid: bigint, type: string): void => {
       trace.record(id, "apply", () => `${zxid >> 32n}:${zxid & 0xffff_ffffn} ${type}`, Number(zxid & 0xffffn));
     };
-    servers.set(id, new SimServer({ id, world, shape, judge, torment: () => torment, onTxn }));
+    const own = isStrained && !isFar ? withOwnSettings(shape, strain) : shape;
+    servers.set(id, new SimServer({ id, world, shape: own, judge, torment: () => torment, onTxn }));
+    if (isStrained) world.after(strain.nextUnit() * durationMs, () => serverOf(id).restart());
   }
   const sessions = Array.from({ length: 2 + world.chance(31).nextBelow(4) }, (_, index) => {
     const record = (kind: string, detail: () => string, salt: number): void => {
