@@ -40,6 +40,7 @@ export class MasterJudge {
   readonly #ended: Set<string> = new Set();
   /** Connected workers. */
   readonly #up: Set<string> = new Set();
+  readonly #draining: Set<string> = new Set();
   /** Partitions whose thread died, by worker and stage: those that the master must know, and those that it may know. */
   readonly #broken: Broken = new Map();
   readonly #maybeBroken: Broken = new Map();
@@ -122,7 +123,7 @@ export class MasterJudge {
     const stage = stageKeyOf(id) ?? "";
     const hasBroken = (this.#broken.get(worker)?.get(stage)?.size ?? 0) >= 2;
     if (!hasBroken && !this.#wasExcluded(worker, stage)) return;
-    const better = [...this.#up].find((one) => !this.#isExcluded(one, stage));
+    const better = [...this.#up].find((one) => !this.#draining.has(one) && !this.#isExcluded(one, stage));
     if (better !== undefined)
       throw new Violation(`${id} is sent to ${worker}, where tasks break, and ${better} is there`);
   }
@@ -174,7 +175,11 @@ export class MasterJudge {
     for (const [one, id] of this.#newlyBroken) noteBroken(this.#broken, one, id);
     this.#newlyBroken.clear();
     switch (message?.kind) {
+      case "drain":
+        this.#draining.add(worker);
+        break;
       case "register":
+        if (message.isDraining) this.#draining.add(worker);
         this.#up.add(worker);
         this.#forget((one) => one.worker === worker);
         for (const { id } of message.done) this.#learn({ worker, id, isTold: false });

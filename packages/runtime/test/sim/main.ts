@@ -39,7 +39,8 @@ process.on("uncaughtException", (thrown) => (stray ??= thrown));
 
 for (let seed = base; seed < base + Number(values.seeds); seed += 1) {
   time.reset();
-  const world = new SimWorld({ seed, time, isFenced: plant?.kind !== "unfenced", trace });
+  const isStrained = plant === undefined && seed % 2 === 0;
+  const world = new SimWorld({ seed, time, isStrained, isFenced: plant?.kind !== "unfenced", trace });
   const report = await world.run();
   totals.seeds += 1;
   totals.events += report.events;

@@ -24,12 +24,14 @@ interface LinkPairParts {
   readonly spy: LinkSpy;
   /** Returns the delay of the next frame, or of the notice that the link is down. */
   readonly delayMs: () => number;
+  /** The size with which a frame in flight counts in `unsentBytes`. 0: the link has no backpressure. */
+  readonly frameBytes: number;
 }
 
 class End implements Link {
   readonly peer;
   readonly remoteName = "simulated";
-  readonly unsentBytes = 0;
+  unsentBytes = 0;
   readonly #parts: LinkPairParts;
   readonly #isCut: () => boolean;
   readonly #spy: LinkSpy | undefined;
@@ -60,7 +62,13 @@ class End implements Link {
   send(frame: Uint8Array): void {
     this.#spy?.sent(frame);
     if (this.#isDown || this.#isCut()) return;
-    this.#afterAll(() => this.#other?.take(frame));
+    const { frameBytes } = this.#parts;
+    this.unsentBytes += frameBytes;
+    this.#afterAll(() => {
+      this.#other?.take(frame);
+      this.unsentBytes -= frameBytes;
+      if (frameBytes > 0 && this.unsentBytes === 0 && !this.#isDown) this.#listener?.drained?.();
+    });
   }
 
   take(frame: Uint8Array): void {

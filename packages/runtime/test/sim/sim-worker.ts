@@ -54,6 +54,8 @@ export class SimWorker {
   readonly #stages: Map<string, SimStageArgs> = new Map();
   #link: Link | undefined;
   #linkCount = 0;
+  #isDraining = false;
+  #isPaused = false;
 
   constructor(parts: SimWorkerParts) {
     this.name = parts.name;
@@ -81,8 +83,27 @@ export class SimWorker {
       running: [...this.running.keys()],
       done: [...this.held.values()].map(({ done }) => done),
       has: [...this.#stages.keys()],
-      isDraining: false,
+      isDraining: this.#isDraining,
     });
+    if (this.#isPaused) this.setPaused(true);
+  }
+
+  /** Reports that its memory is nearly full, or free again. */
+  setPaused(isPaused: boolean): void {
+    this.#isPaused = isPaused;
+    this.#send(this.#link, { kind: "pause", isPaused, residentBytes: 1 });
+  }
+
+  /** Asks for no more tasks. */
+  drain(): void {
+    this.#isDraining = true;
+    this.#send(this.#link, { kind: "drain" });
+  }
+
+  /** Tells the master that it closes. */
+  leave(): void {
+    this.#send(this.#link, { kind: "leave" });
+    this.#link?.close();
   }
 
   die(): void {

@@ -8,7 +8,7 @@ import { openMasterTerm, type MasterTerm } from "../../src/cluster/master/master
 import type { JobGraph } from "../../src/core/job.ts";
 import type { JobEvents } from "../../src/core/job-events.ts";
 import { RuntimeError } from "../../src/runtime-error.ts";
-import { decodeFrame } from "../../src/cluster/wire/messages.ts";
+import { decodeFrame, messageBytesMax } from "../../src/cluster/wire/messages.ts";
 import { MasterJudge, Violation } from "./judge.ts";
 import { loseWorkerOfCache, type CacheWorld } from "./sim-cache.ts";
 import { expectedOutputs, keeping, randomJob, readingJob, varying, type Outputs } from "./sim-job.ts";
@@ -29,6 +29,10 @@ export type FaultCounts = Record<
   | "workerKilled"
   | "workerCut"
   | "workerLeft"
+  | "workerPaused"
+  | "workerDrained"
+  | "masterClosed"
+  | "driverClosed"
   | "taskBroken"
   | "masterKilled"
   | "masterDeposed"
@@ -72,6 +76,11 @@ export interface WorldOptions {
   readonly time: VirtualTime;
   /** False: former leaders can write to the log forever. */
   readonly isFenced?: boolean;
+  /**
+   * Adds workers that pause or drain, full links to drivers, and masters and drivers that close during jobs.
+   * Default false, which keeps the runs that find planted mistakes.
+   */
+  readonly isStrained?: boolean;
   /** Receives one line for each event. */
   readonly trace?: ((line: string) => void) | undefined;
 }
@@ -88,6 +97,7 @@ export class SimWorld {
   /** Some runs have tasks that take longer than a lease. */
   readonly #slowness: number;
   readonly #losesCache: boolean;
+  readonly #isStrained: boolean;
   /** Chooses the stages whose attempts differ. undefined: all tasks of this run repeat their output. */
   readonly #variation: Prng | undefined;
   readonly #workers: Map<string, SimWorker> = new Map();
@@ -106,6 +116,10 @@ export class SimWorld {
     workerKilled: 0,
     workerCut: 0,
     workerLeft: 0,
+    workerPaused: 0,
+    workerDrained: 0,
+    masterClosed: 0,
+    driverClosed: 0,
     taskBroken: 0,
     masterKilled: 0,
     masterDeposed: 0,
@@ -115,7 +129,8 @@ export class SimWorld {
     jobCanceled: 0,
   };
 
-  constructor({ seed, time, isFenced = true, trace }: WorldOptions) {
+  constructor({ seed, time, isFenced = true, isStrained = false, trace }: WorldOptions) {
+    this.#isStrained = isStrained;
     this.#time = time;
     this.#trace = trace;
     this.#prng = createPrng(Math.imul(seed, 0x9e37_79b1) ^ 0x5bd1_e995);
@@ -135,6 +150,9 @@ export class SimWorld {
       for (let count = this.#below(6); count > 0; count -= 1) {
         this.#after(this.#below(faultsUntilMs), () => this.#doHarm());
       }
+      for (let count = this.#isStrained ? 1 + this.#below(4) : 0; count > 0; count -= 1) {
+        this.#after(this.#below(faultsUntilMs / 2), () => this.#strain());
+      }
       const settle = async (untilMs: number, isOver: () => boolean): Promise<void> => {
         while (!isOver() && this.#time.monotonicMs() < untilMs && (await this.#time.next())) {
           events += 1;
@@ -147,11 +165,7 @@ export class SimWorld {
       // By this time, disconnected drivers are back and have reported their jobs.
       await settle(this.#time.monotonicMs() + leaseMs + 1_000, () => false);
       this.#checkOpen();
-      for (const { connection, until, pair } of this.#drivers) {
-        await connection.close();
-        until.abort();
-        this.#after(100, () => pair?.cut());
-      }
+      for (const driver of this.#drivers) await this.#closeDriver(driver);
       await settle(this.#time.monotonicMs() + 2 * leaseMs + 4_000, () => false);
       this.#checkRest();
     } catch (thrown) {
@@ -271,7 +285,15 @@ export class SimWorld {
       taken: (frame) => this.#guarded(() => (this.#tellFrame(`${who} to ${master.name}`, frame), of.taken(frame))),
       down: () => of.down(),
     });
-    const pair = createLinkPair({ time: this.#time, about, spy: guarded(spy(master.judge)), delayMs: this.#wayMs() });
+    // The judge expects that a master's decisions enter a worker's link at once, so only drivers get backpressure.
+    const frameBytes = this.#isStrained && role === "driver" ? Math.ceil(messageBytesMax / 7) : 0;
+    const pair = createLinkPair({
+      frameBytes,
+      time: this.#time,
+      about,
+      spy: guarded(spy(master.judge)),
+      delayMs: this.#wayMs(),
+    });
     master.links.add(pair);
     master.term.accept(pair.acceptor);
     return [pair, master];
@@ -322,10 +344,11 @@ export class SimWorld {
     }
   }
 
-  #killWorker(worker: SimWorker): void {
+  #killWorker(worker: SimWorker, { closes = false } = {}): void {
     if (!worker.isAlive) return;
+    if (closes) worker.leave();
+    else this.#workerLinks.get(worker)?.cut();
     worker.die();
-    this.#workerLinks.get(worker)?.cut();
     this.#after(sessionMs, () => {
       this.#members.delete(worker.name);
       for (const { term, isAlive } of this.#masters) if (isAlive) term?.loseWorker(worker.name);
@@ -392,9 +415,29 @@ export class SimWorld {
       this.#jobs.failed += 1;
     }
     this.#openJobs -= 1;
-    await owner.connection.close();
-    owner.until.abort();
-    this.#after(100, () => owner.pair?.cut());
+    await this.#closeDriver(owner);
+  }
+
+  async #closeDriver(driver: Driver): Promise<void> {
+    await driver.connection.close();
+    driver.until.abort();
+    this.#after(100, () => driver.pair?.cut());
+  }
+
+  /** Runs a job whose driver closes before its end. */
+  async #runUntilClose(name: string): Promise<void> {
+    const driver = this.#openDriver(name);
+    const job = keeping(randomJob(this.#prng, name), { keepAs: `${name} kept` });
+    this.#after(this.#below(500), () => void this.#closeDriver(driver));
+    this.#openJobs += 1;
+    try {
+      await this.#checkResult(job, [], () => driver.connection.run(captured(job), new AbortController().signal));
+    } catch (thrown) {
+      const isClosed = thrown instanceof RuntimeError && thrown.code === "executor-closed";
+      if (!isClosed && !this.#mayFail(thrown, false)) this.#problem ??= thrown;
+    }
+    // If the master misses the close, the job ends with the lease.
+    this.#after(leaseMs, () => (this.#openJobs -= 1));
   }
 
   #connectDriver(driver: Driver): void {
@@ -494,15 +537,47 @@ export class SimWorld {
     // A broken link can cost two attempts: the running task, and a task that was sent over a slow link that is also
     // abandoned.
     const links = 2 * (workerCut + workerLeft);
-    const losses = workerKilled + links + taskBroken + masterKilled + masterDeposed;
+    const closes = this.faults.workerDrained + this.faults.masterClosed;
+    const losses = closes + workerKilled + links + taskBroken + masterKilled + masterDeposed;
     // Kept output cannot be computed again, so the driver learns that it is lost.
     if (thrown.code === "kept-lost") return losses + driverAway > 0;
     return (thrown.code === "worker-lost" || thrown.code === "block-lost") && losses >= 4;
   }
 
-  #doHarm(): void {
+  #anyWorker(): SimWorker | undefined {
     const alive = [...this.#workers.values()].filter((worker) => worker.isAlive);
-    const worker = alive[this.#below(Math.max(1, alive.length))];
+    return alive[this.#below(Math.max(1, alive.length))];
+  }
+
+  /** Causes an event of normal operation. */
+  #strain(): void {
+    const worker = this.#anyWorker();
+    const master = this.#leader;
+    switch (this.#below(4)) {
+      case 0:
+        if (worker === undefined) return;
+        this.#count("workerPaused");
+        worker.setPaused(true);
+        return this.#after(this.#below(1_000), () => worker.setPaused(false));
+      case 1:
+        if (worker === undefined) return;
+        this.#count("workerDrained");
+        worker.drain();
+        return this.#after(this.#below(1_000), () => this.#killWorker(worker, { closes: true }));
+      case 2:
+        if (master?.term === undefined) return;
+        this.#count("masterClosed");
+        this.#leader = undefined;
+        this.#stepDown(master);
+        return this.#after(this.#delayMs(), () => this.#elect());
+      default:
+        this.#count("driverClosed");
+        void this.#runUntilClose(`closing${this.faults.driverClosed}`);
+    }
+  }
+
+  #doHarm(): void {
+    const worker = this.#anyWorker();
     const driver = this.#drivers[this.#below(this.#drivers.length)];
     const master = this.#leader;
     switch (this.#below(8)) {
