@@ -1,6 +1,8 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import path from "node:path";
 import { claimDirectory, removeDeadDirectories } from "@tutti/link/owned-directory";
+import { messageOf } from "@tutti/stdx";
+import { RuntimeError } from "../../runtime-error.ts";
 
 const prefix = "tutti-worker-";
 
@@ -11,7 +13,7 @@ export interface WorkerDirectory {
 
 /** Creates the directory of a worker's blocks, and removes those of dead workers beside it. */
 export async function openWorkerDirectory(parent: string): Promise<WorkerDirectory> {
-  const directory = mkdtempSync(path.resolve(parent, prefix));
+  const directory = createDirectoryIn(parent);
   const socket = await claimDirectory(directory);
   const cleaning = removeDeadDirectories(parent, { prefix });
   return {
@@ -22,4 +24,14 @@ export async function openWorkerDirectory(parent: string): Promise<WorkerDirecto
       await cleaning;
     },
   };
+}
+
+function createDirectoryIn(parent: string): string {
+  try {
+    mkdirSync(path.resolve(parent), { recursive: true });
+    return mkdtempSync(path.resolve(parent, prefix));
+  } catch (cause) {
+    const rule = "the worker's directory (--directory) must be a writable folder";
+    throw new RuntimeError("invalid-argument", `${rule}, got ${parent}: ${messageOf(cause)}`, { cause });
+  }
 }

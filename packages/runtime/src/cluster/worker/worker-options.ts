@@ -83,8 +83,8 @@ export interface WorkerSettings extends ClusterSecurity {
    */
   readonly advertise?: ClusterAddress;
   /**
-   * Folder in which the worker creates its directory for blocks. `close()` removes it. Default: the system's for
-   * temporary files.
+   * Folder in which the worker creates its directory for blocks, which `close()` removes. A missing folder is created.
+   * Default: the system's for temporary files.
    */
   readonly directory?: string;
   /**
