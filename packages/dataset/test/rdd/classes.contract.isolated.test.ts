@@ -54,6 +54,36 @@ function testClassesContract(open: () => Executor | Promise<Executor>, { isInPro
     expect([String(error), labelOf(error.cause)]).toEqual(["RangeError: bad", "1 for 10"]);
   });
 
+  test("a thrown error keeps its class, its fields and the code of its cause", async () => {
+    const fail = (): never => {
+      const cause = Object.assign(new Error("closed"), { code: "EPIPE" });
+      throw Object.assign(new RowError(7), { order: new Order(1), cause });
+    };
+    const cause = await executor.submit(fail).catch((thrown: Error) => thrown.cause);
+    expect(cause).toBeInstanceOf(RowError);
+    expect(cause).toMatchObject({
+      message: "bad line 7",
+      line: 7,
+      order: { label: "1 for 10" },
+      cause: { code: "EPIPE" },
+    });
+  });
+
+  test("an error that fails a job keeps its class", async () => {
+    const failing = tutti.range(1).foreach((line) => {
+      throw new RowError(line);
+    });
+    await expect(failing).rejects.toMatchObject({ cause: expect.any(RowError) });
+  });
+
+  test("a thrown error arrives even if a field is too large or cannot be serialized", async () => {
+    const fail = (isLarge: boolean): never => {
+      throw Object.assign(new RowError(7), { extra: isLarge ? "a".repeat(20_000) : () => 1 });
+    };
+    for (const isLarge of [true, false])
+      await expect(executor.submit(fail, isLarge)).rejects.toMatchObject({ cause: { message: "bad line 7", line: 7 } });
+  });
+
   test("captured values and broadcasts are instances of the registered class", async () => {
     const captured = new Order(1);
     const shared = tutti.broadcast({ order: new Order(2) });

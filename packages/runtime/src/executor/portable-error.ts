@@ -1,6 +1,8 @@
 import { inspect } from "node:util";
 import { deserialize, serialize } from "node:v8";
 import { isError, withoutCode } from "@tutti/stdx";
+import { packClasses, unpackClasses, type Packed } from "../codec/pack-classes.ts";
+import { registeredClassOf } from "../codec/registered-classes.ts";
 import { RuntimeError, type RuntimeErrorCode } from "../runtime-error.ts";
 import { mapStack } from "../shipping/closure/vite-stacks.ts";
 import type { PortableError } from "./thread-messages.ts";
@@ -13,6 +15,9 @@ const errorsMax = 16;
 
 /** Size of the fields of one error. Masters store errors in znodes, and a field may hold a whole response. */
 const fieldBytesMax = 16 * 1024;
+
+/** The field with the state of an error whose class is registered. A master passes it on like any other field. */
+const instanceField = "tutti.instance";
 
 const builtInClasses = { EvalError, RangeError, ReferenceError, SyntaxError, TypeError, URIError };
 
@@ -51,12 +56,16 @@ export function portError(thrown: unknown, depth: number = 0): PortableError {
 /** Serializes the enumerable fields. One that cannot be serialized, or does not fit, becomes a string that says so. */
 function fieldsOf(thrown: object): Pick<PortableError, "fields"> {
   let bytesLeft = fieldBytesMax;
+  const isRegistered = isError(thrown) && registeredClassOf(thrown) !== undefined;
+  const valueOf = (name: string): unknown =>
+    isRegistered && name === instanceField ? packClasses(thrown) : Reflect.get(thrown, name);
   const fields = Object.keys(thrown)
+    .concat(isRegistered ? instanceField : [])
     .filter((name) => !["name", "message", "stack", "cause"].includes(name))
     .map((name): readonly [string, string] => {
       let bytes: Buffer;
       try {
-        bytes = serialize(Reflect.get(thrown, name));
+        bytes = serialize(valueOf(name));
         if (bytes.length > bytesLeft) bytes = serialize(`[omitted: ${bytes.length} bytes]`);
       } catch {
         bytes = serialize("[omitted: cannot be serialized]");
@@ -68,7 +77,8 @@ function fieldsOf(thrown: object): Pick<PortableError, "fields"> {
 }
 
 /**
- * Rebuilds the error with its name, message, stack, fields and built-in class. A RuntimeError gets its class back, too.
+ * Rebuilds the error with its name, message, stack, fields and built-in class. A RuntimeError and an error of a
+ * registered class get their own class back.
  * @internal
  */
 export function reviveError(ported: PortableError): Error {
@@ -80,7 +90,25 @@ export function reviveError(ported: PortableError): Error {
   for (const [name, bytes] of ported.fields ?? []) {
     Object.defineProperty(error, name, { value: fieldOf(bytes), writable: true, enumerable: true, configurable: true });
   }
-  return error;
+  return withRegisteredClass(error);
+}
+
+/** Returns the instance that an error carries, or the error itself if this thread cannot build one. */
+function withRegisteredClass(error: Error): Error {
+  const packed = Reflect.get(error, instanceField) as Packed<Error> | string | undefined;
+  if (typeof packed !== "object") return error;
+  try {
+    const instance = unpackClasses(packed);
+    // The error has the mapped stack, and causes with their fields.
+    for (const name of ["stack", "cause"] as const) {
+      if (name in error)
+        Object.defineProperty(instance, name, { value: error[name], writable: true, configurable: true });
+    }
+    return instance;
+  } catch {
+    // A missing registration must not hide the error of the task.
+    return error;
+  }
 }
 
 function construct({ name, message, code, cause, base, errors = [] }: PortableError): Error {
