@@ -1,6 +1,6 @@
 import { globSync } from "node:fs";
 import { scratchFolder } from "@tutti/testkit";
-import { afterAll, describe, expect, onTestFinished, test } from "vitest";
+import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { createContext, struct, t, type Rdd } from "../../src/index.ts";
 import { openLosingContext } from "./losing-context.ts";
 
@@ -34,6 +34,21 @@ describe.each([0, 2])("with %i threads", (threads) => {
       for await (const _ of cached.toLocalIterator()) loseCache(0);
     };
     await expect(loop()).rejects.toMatchObject({ warningCode: "TUTTI_REPEATED_SHUFFLE" });
+  });
+
+  test.each([false, true])("an iterator counts a lost shuffle once in accumulators (cached: %s)", async (isCached) => {
+    vi.spyOn(process, "emitWarning").mockReturnValue();
+    const { own, loseCache } = openLosingContext({ threads });
+    const before = own.accumulator(0);
+    const after = own.accumulator(0);
+    const shuffled = own
+      .range(40, four)
+      .map((n) => (before.add(1), n))
+      .repartition(4);
+    const counted = (isCached ? shuffled.cache() : shuffled).map((n) => (after.add(1), n));
+    const rows = new Set<number>();
+    for await (const row of counted.toLocalIterator()) if (rows.add(row).size === 1) loseCache(0);
+    expect([rows.size, before.value(), after.value()]).toEqual([40, 40, 40]);
   });
 
   test("actions that run at once share one cache, even if the first is aborted", async () => {

@@ -5,6 +5,7 @@ import type { ActionOptions } from "./actions.ts";
 import { isFromOldWorker } from "../planning/explain-failure.ts";
 import { stageReadBy } from "../planning/inline-stages.ts";
 import { onePartition } from "../planning/one-partition.ts";
+import { asRepeat } from "../planning/repeated-fills.ts";
 import type { RddHost } from "./rdd-handle.ts";
 import { submitJob, type FinalJob } from "./submit-job.ts";
 
@@ -54,7 +55,9 @@ export class PartitionReader {
   #select({ graph, keeps }: FinalJob, partition: number): FinalJob {
     const { isDetached = false } = this.#host.executor();
     const last = graph.stages.at(-1) as Stage;
-    const stages = graph.stages.with(-1, onePartition(last, partition));
+    // The first job has counted the earlier stages. A master recognizes a detached job by its unchanged stages.
+    const isCounted = partition > 0 && !isDetached;
+    const stages = (isCounted ? graph.stages.map(asRepeat) : graph.stages).with(-1, onePartition(last, partition));
     const hasShuffle = stages.some(({ inputs }) => inputs.some(({ kind }) => kind === "slice"));
     if (partition > 0 && hasShuffle) warnOfRepeat(isDetached);
     if (isDetached || partition === last.partitionCount - 1) return { graph: { ...graph, stages }, keeps };

@@ -52,7 +52,10 @@ export function markRepeats(stages: readonly Stage[], countedKeys: readonly stri
     if (isRefill(stage)) counting.delete(stage.id);
     else if (counting.has(stage.id)) for (const input of stage.inputs) counting.add(stageReadBy(input));
   }
-  return stages.map((stage) =>
-    counting.has(stage.id) ? stage : { ...stage, args: { ...(stage.args as StageProgram), isRepeat: true } },
-  );
+  return stages.map((stage) => (counting.has(stage.id) ? stage : asRepeat(stage)));
+}
+
+/** Returns a stage that adds nothing to accumulators. */
+export function asRepeat(stage: Stage): Stage {
+  return { ...stage, args: { ...(stage.args as StageProgram), isRepeat: true } };
 }
