@@ -1,4 +1,5 @@
 // Names the tests behind each promise of docs/guide/guarantees.md and unknown-options.md, and checks that they exist and that CI runs them.
+// `npm run generate` writes docs/contributing/guarantee-tests.md from the same table.
 import { expect, test } from "vitest";
 import { type Evidence, evidenceProblems, readText } from "./evidence.ts";
 
@@ -24,6 +25,10 @@ const optionRule = (name: string): Evidence => ["stdx/test/check-options.test.ts
 const datasetOption = (name: string): Evidence => dataset("options.long", name);
 
 const simulation = consensus("sim/simulation.long", "replicas always agree, lose nothing, answer correctly");
+const restarts = consensus("sim/stack.long", "while replicas close and return with other settings");
+const servers = coord("sim/coord-sim.long", "servers and clients with all faults keep ZooKeeper's guarantees");
+const strained = coord("sim/coord-sim.long", "with slow readers, unequal servers and closes");
+const cluster = runtime("sim/cluster-sim.long", "every job ends correctly");
 const operator = consensus("sim/operator.long", "survives the mistakes of an operator");
 const cutOffLeader = conformance("a leader that is cut off serves no read, and its last proposal is lost");
 const noQuorum = conformance("without a quorum nothing commits");
@@ -53,7 +58,11 @@ const coordValue = coord("options", "an invalid value is rejected at the call");
 /** The tests of each promise, by its first words. */
 const evidence: Readonly<Record<string, readonly [Evidence, ...Evidence[]]>> = {
   // Consensus
-  "All replicas apply the same transactions": [conformance("all replicas apply it in the same order"), simulation],
+  "All replicas apply the same transactions": [
+    conformance("all replicas apply it in the same order"),
+    simulation,
+    restarts,
+  ],
   "With `zab()` and `paxos()`, the transactions of one leader have no gaps": [simulation],
   "An acknowledged proposal is synced": [
     consensus("core/scenarios", "a proposal is acknowledged only when it is durable"),
@@ -62,14 +71,15 @@ const evidence: Readonly<Record<string, readonly [Evidence, ...Evidence[]]>> = {
   "It survives a crash of all processes": [
     consensus("driver/storage-failure", "never loses an acknowledged request"),
     simulation,
+    restarts,
   ],
-  "A proposal is applied, or ends with `proposal-lost`": [cutOffLeader],
+  "A proposal is applied, or ends with `proposal-lost`": [cutOffLeader, restarts],
   "If the caller stopped waiting": [noQuorum],
   "A retry with the same `request` id": [
     conformance("a repeated request gets the same answer and is applied once"),
     resultWindow,
   ],
-  "`read` is linearizable": [conformance("a read at any replica sees every proposal that ended before it")],
+  "`read` is linearizable": [conformance("a read at any replica sees every proposal that ended before it"), restarts],
   "The leader responds only after a quorum": [cutOffLeader],
   "Only one replica can use a data directory": [directoryLock("among processes"), directoryLock("among containers")],
   "The lock ends with its process": [directoryLock("until the owner is killed")],
@@ -131,6 +141,7 @@ const evidence: Readonly<Record<string, readonly [Evidence, ...Evidence[]]>> = {
   "Requests above a limit": [overload, consensus("core/open-proposals", "hold back requests above the limit of bytes")],
   "With default options, all protocols elect": [
     consensus("driver/regions", "elects a leader and fails over at a round trip of 500 ms"),
+    consensus("driver/regions", "transfers the leadership to a member that is far"),
     consensus("sim/far.long", "makes progress between regions"),
   ],
   "A call on the leader that times out": [consensus("driver/overload", "drops its own calls that time out")],
@@ -139,14 +150,19 @@ const evidence: Readonly<Record<string, readonly [Evidence, ...Evidence[]]>> = {
   "During a change of voters": [consensus("core/configuration", "a quorum of the old and of the new voters")],
 
   // Coordination
-  "Writes are linearizable": [chaos],
+  "Writes are linearizable": [chaos, servers, strained],
   "Within a session the state never goes back": [
     chaos,
+    strained,
     pipeline("a client that has seen a newer state is disconnected"),
   ],
   "Call `sync` before a read": [coord("integration/ensemble.long", "shows a write at every server after a sync")],
-  "A session sees its own writes": [ownWrites],
-  "A watch event arrives before": [chaos, pipeline("a client gets the event of its own write before the reply")],
+  "A session sees its own writes": [ownWrites, strained],
+  "A watch event arrives before": [
+    chaos,
+    strained,
+    pipeline("a client gets the event of its own write before the reply"),
+  ],
   "A program sees each watch event": [coord("client/frame-channel", "a program sees events in their place")],
   "A background recipe ends only": [coord("recipes/busy-session", "follows changes in a full session")],
   "An ephemeral node is deleted": [
@@ -206,7 +222,7 @@ const evidence: Readonly<Record<string, readonly [Evidence, ...Evidence[]]>> = {
   ],
 
   // Jobs and data
-  "An action returns the result that a single process would give": [killedWorker, failedWrite],
+  "An action returns the result that a single process would give": [killedWorker, failedWrite, cluster],
   "The result does not depend on partitions": [
     killedWorker,
     ["dataset/test/rdd/rdd-contract.ts", "does what arrays do", "rdd.contract.long.test.ts"],
@@ -218,9 +234,10 @@ const evidence: Readonly<Record<string, readonly [Evidence, ...Evidence[]]>> = {
   "If a task runs more than once": [
     killedWorker,
     killedWriter,
+    dataset("rdd/computed-once.long", "an iterator counts a lost shuffle once in accumulators"),
     ["dataset/test/spark/javascript/failures.on-spark.ts", "results and accumulators are exact", "spark"],
   ],
-  "A job never mixes two versions": [runtime("sim/cluster-sim.long", "every job ends correctly")],
+  "A job never mixes two versions": [cluster],
   "If a lost output is": [runtime("core/scheduler-rollbacks", "finished and running readers start again")],
   "Within an action, a frame has one content": [dataset("plan/content/laws", "each have one content")],
   "`unpersist()` disturbs no": [dataset("rdd/cache-lifetimes", "keeps a cache that is unpersisted after its call")],
@@ -367,4 +384,35 @@ test.each(["`read` is linearizable.", "Writes are linearizable.", "## Streams\n\
 
 test("the named tests exist, and CI runs them", () => {
   expect(Object.values(evidence).flat().flatMap(evidenceProblems)).toEqual([]);
+});
+
+const introduction = `# The tests of each guarantee
+
+These tables lead from each sentence of the [guarantees](../guide/guarantees.md) to its tests, with a part of each test's name.
+\`npm run generate\` writes this page from [\`guarantees.test.ts\`](../../scripts/test/guarantees.test.ts), so add new tests there.
+
+A test shows a promise only under the conditions that it meets. Ask which ordinary one is missing: a full queue, a slow consumer,
+unequal machines, or a close in the middle. Add it to the simulator of [consensus](consensus-tests.md),
+[coordination](coord-tests.md#simulation) or [jobs](../../packages/runtime/test/sim/sim-world.ts), behind an option, so that recorded seeds keep their runs.
+`;
+
+function linkTo([file, name, runner]: Evidence): string {
+  const suite = runner === undefined || runner.endsWith(".ts") ? "" : ` (suite \`${runner}\`)`;
+  const label = file.replace("/test/", "/").replace(/(\.long)?(\.test)?\.ts$/, "");
+  return `[${label}](../../packages/${file})${suite}: ${name.replace("%s", "…")}`;
+}
+
+/** Returns the heading of a section of the guarantees, and the table of its promises. */
+function tableOf(section: string): string {
+  const rows = statementsOf(`\n## ${section}`).flatMap((statement) => {
+    const tests = Object.entries(evidence).find(([start]) => statement.startsWith(start))?.[1];
+    const promise = statement.replaceAll(/\[(.+?)\]\(.+?\)/g, "$1");
+    return tests === undefined ? [] : `| ${promise} | ${tests.map(linkTo).join("<br>")} |\n`;
+  });
+  return `## ${section.split("\n", 1)[0]}\n\n| promise | tests |\n|---|---|\n${rows.join("")}`;
+}
+
+test("the page for contributors is what npm run generate writes", async () => {
+  const tables = readText("docs/guide/guarantees.md").split("\n## ").slice(1).map(tableOf);
+  await expect([introduction, ...tables].join("\n")).toMatchFileSnapshot("../../docs/contributing/guarantee-tests.md");
 });
