@@ -13,17 +13,9 @@ import { publishedPackages, root } from "./published-packages.mjs";
  * and type tests compile the programs of that release with them. Empty this list at the next release.
  */
 const allowances: ReadonlySet<string> = new Set([
-  // The result of an undeclared column is `any`, instead of a wrong `null` or `number`.
-  "Column.when",
-  "Column.otherwise",
-  "coalesce",
-  "ifNull",
+  // The result of an undeclared column is `any`, instead of a wrong `null`.
   "Plain",
   "JsonOf",
-  "Arithmetic",
-  "Quotient",
-  "SumOf",
-  "AverageOf",
   // These accept more: undeclared and optional columns, a `Date`, and classes with private members.
   "Operand",
   "Addend",

@@ -1,11 +1,4 @@
-import type {
-  GuessedFrom,
-  GuessedFromOperands,
-  Literal,
-  NullIn,
-  OperandValue,
-  Valued,
-} from "../columns/column-types.ts";
+import type { Literal, NullIn, OperandValue, Valued } from "../columns/column-types.ts";
 import type { Column } from "../columns/column.ts";
 import { call } from "./core-functions.ts";
 import { lambda } from "./lambda.ts";
@@ -20,9 +13,7 @@ type ValueOf<A extends Operands> = OperandValue<A[number]>;
  * @example coalesce(c.x, 0) // x = 1, null => 1, 0
  * @spark coalesce
  */
-export function coalesce<const A extends Operands>(
-  ...values: A
-): Column<GuessedFromOperands<A[number], NonNullable<ValueOf<A>>> | AllNull<A>> {
+export function coalesce<const A extends Operands>(...values: A): Column<NonNullable<ValueOf<A>> | AllNull<A>> {
   return callWithNames("coalesce", ...values);
 }
 
@@ -40,7 +31,7 @@ type AllNull<A extends Operands> = A extends readonly [...Operands, infer L]
 export function ifNull<V = never, const B extends Literal | Valued<unknown> = never>(
   value: ColumnOrName<V>,
   other: B,
-): Column<GuessedFromOperands<B, NonNullable<V>> | GuessedFrom<V, OperandValue<B>>> {
+): Column<NonNullable<V> | OperandValue<B>> {
   return call("coalesce", columnWithName(value), other);
 }
 
