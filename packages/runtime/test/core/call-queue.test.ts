@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { createCallQueue, type CallBatch } from "../../src/core/call-queue.ts";
+import { createCallQueue, type CallBatch, type QueuedCall } from "../../src/core/call-queue.ts";
 
 const plain = { attemptsMax: 4, retriesMax: 0 };
 const idsOf = (batch: CallBatch | undefined): number[] => batch?.calls.map((call) => call.id) ?? [];
@@ -108,4 +108,75 @@ test("each call ends once or is removed, and never starts after its end", () => 
       expect(new Set(running)).toEqual(open);
     }),
   );
+});
+
+/** Returns a queue that has measured one call of each duration, and in which `calls` wait. */
+function measuredQueue(durationsMs: readonly number[], calls: readonly Partial<QueuedCall>[], slotCount = 1) {
+  const queue = createCallQueue({ slotCount: () => slotCount, callsMax: 1000 });
+  for (const ms of durationsMs) queue.finished({ calls: [{ id: -1, attempt: 0 }] }, ms);
+  for (const [id, call] of calls.entries()) queue.add({ ...plain, id, ...call });
+  return queue;
+}
+const plainCalls = (length: number) => Array.from({ length }, () => ({}));
+
+test.each([
+  [[0.25], 8],
+  [[0], 256],
+  [[0.125, 1], 5],
+])("after calls of %j ms, a batch of about two milliseconds has %i calls", (durationsMs, size) => {
+  expect(idsOf(measuredQueue(durationsMs, plainCalls(900)).next())).toHaveLength(size);
+});
+
+test("a few tiny calls go to one worker only if they are like the measured ones", () => {
+  expect(idsOf(measuredQueue([0.01], plainCalls(8), 4).next(true))).toHaveLength(8);
+  expect(idsOf(measuredQueue([0.01], plainCalls(8), 4).next())).toHaveLength(2);
+});
+
+test("a batch has calls of one group, and none beside a call that must run alone", () => {
+  const overlapGroup = {};
+  const queue = measuredQueue([0], [{ overlapGroup }, { overlapGroup }, {}, { isAlone: true }, {}, {}]);
+  expect(queue.nextOverlapGroup()).toBe(overlapGroup);
+  expect(Array.from({ length: 5 }, () => idsOf(queue.next()))).toEqual([[0, 1], [2], [3], [4, 5], []]);
+  expect(queue.nextOverlapGroup()).toBeUndefined();
+});
+
+test("a call that has lost its worker overlaps with no other, until it is removed", () => {
+  const overlapGroup = {};
+  const queue = measuredQueue([], [{ overlapGroup }, { overlapGroup }]);
+  queue.next();
+  queue.lost(0);
+  expect(queue.nextOverlapGroup()).toBeUndefined();
+  queue.remove(0);
+  expect(queue.nextOverlapGroup()).toBe(overlapGroup);
+  expect(idsOf(queue.next())).toEqual([1]);
+  expect([queue.lost(0), queue.failed(0), queue.succeeded(0)]).toEqual(["gone", "gone", false]);
+});
+
+test("the calls of a separated batch run one by one", () => {
+  const queue = measuredQueue([0], plainCalls(3));
+  const batch = queue.next() as CallBatch;
+  queue.remove(1);
+  queue.separate(batch);
+  queue.shorten(batch, 0);
+  expect([idsOf(queue.next()), idsOf(queue.next())]).toEqual([[0], [2]]);
+});
+
+test.each([
+  [true, 0],
+  [false, 1],
+])("after a failure with keepsPlace: %s, call %i is next", (keepsPlace, id) => {
+  const queue = measuredQueue([], [{ keepsPlace, retriesMax: 1 }, {}]);
+  queue.next();
+  queue.failed(0);
+  expect(idsOf(queue.next())).toEqual([id]);
+});
+
+test("waiting calls keep their order while a thousand others are added and removed", () => {
+  const queue = measuredQueue([], plainCalls(4));
+  queue.next();
+  for (let id = 4; id < 1004; id += 1) {
+    queue.add({ ...plain, id });
+    queue.remove(id);
+  }
+  expect(Array.from({ length: 4 }, () => idsOf(queue.next()))).toEqual([[1], [2], [3], []]);
 });

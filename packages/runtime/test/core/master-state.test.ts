@@ -116,3 +116,18 @@ describe("the state of masters", () => {
     expect(stateOf(snapshotOf(state)).jobCount).toBe(300);
   });
 });
+
+test("the log counts terms, and keeps finished tasks and the caches that were not released", () => {
+  const state = stateOf([
+    { kind: "term", master: "a" },
+    { kind: "job", job: "j12", request: "r", driver: "d", name: "n", atMs: 1 },
+    { kind: "done", task: "j12.0.0.1-0" },
+    { kind: "kept", key: "old", driver: "d", tasks: [] },
+    { kind: "term", master: "b" },
+    { kind: "kept", key: "new", driver: "d", tasks: [] },
+    { kind: "released", key: "old" },
+  ]);
+  expect(state).toMatchObject({ termCount: 2, jobCount: 12 });
+  expect(state.jobs.get("j12")?.done).toEqual(new Set(["j12.0.0.1-0"]));
+  expect([...state.kept.keys()]).toEqual(["new"]);
+});

@@ -229,6 +229,26 @@ describe("a slow task", () => {
     expect(scheduler.step(tick(900)).launches).toEqual([]);
   });
 
+  test("is measured against the median of the tasks that had work, from its own start", () => {
+    const scheduler = new Scheduler(jobOf({ partitionCount: 12 }), careful);
+    scheduler.step({ kind: "start", slotCount: 20, monotonicMs: 0 });
+    for (const partition of [0, 1, 2, 3]) scheduler.step(started(partition, "w1", 1000));
+    for (let partition = 4; partition < 12; partition += 1) scheduler.step(doneAt(partition, 1000));
+    scheduler.step(doneAt(0, 1300));
+    scheduler.step(doneAt(1, 1090));
+    expect(names(scheduler.step(tick(9000)))).toEqual([]);
+    scheduler.step(doneAt(2, 1200));
+    expect(names(scheduler.step(tick(1400)))).toEqual([]);
+    expect(names(scheduler.step(tick(1401)))).toEqual(["0.3.1"]);
+  });
+
+  test("gets no speculative attempt before any task has finished, even with the quantile 0", () => {
+    const scheduler = new Scheduler(jobOf({}), { ...careful, speculation: { ...careful.speculation, quantile: 0 } });
+    scheduler.step({ kind: "start", slotCount: 2, monotonicMs: 0 });
+    scheduler.step(started(0, "w1", 0));
+    expect(names(scheduler.step(tick(9000)))).toEqual([]);
+  });
+
   test("has the result of the first attempt that succeeds, and the other one is stopped and ignored", () => {
     const scheduler = slow();
     scheduler.step(tick(300));
@@ -291,4 +311,22 @@ describe("a slow task", () => {
     scheduler.step(tick(300));
     expect(scheduler.step(failedBy("task", 1)).outcome).toMatchObject({ kind: "failed" });
   });
+});
+
+test("a stage reports its times, its rows and its failed attempts", () => {
+  const scheduler = new Scheduler(jobOf({}), options);
+  scheduler.step({ kind: "start", slotCount: 1, monotonicMs: 5 });
+  scheduler.step({ kind: "failed", task: task(0, 0), message: "x", cause: "worker", monotonicMs: 6 });
+  expect([scheduler.isActive(task(0, 0)), scheduler.isActive(task(0, 0, 1))]).toEqual([false, true]);
+  const { stagesFinished } = scheduler.step({ kind: "succeeded", task: task(0, 0, 1), rowCount: 7, monotonicMs: 9 });
+  expect(stagesFinished).toMatchObject([{ failedAttemptCount: 1, rowCount: 7, startedAtMs: 5, endedAtMs: 9 }]);
+});
+
+test("a task whose input is lost again and again gets its attempts for each run of its stage", () => {
+  const scheduler = new Scheduler(jobOf({}), { taskAttemptsMax: 2, stageRunsMax: 3 });
+  scheduler.step({ kind: "start", slotCount: 1, monotonicMs: 0 });
+  const fail = (attempt: number) =>
+    scheduler.step({ kind: "failed", task: task(0, 0, attempt), message: "x", cause: "input", monotonicMs: 0 }).outcome;
+  for (const attempt of [0, 1, 2, 3, 4]) expect(fail(attempt)).toBeUndefined();
+  expect(fail(5)).toMatchObject({ kind: "failed", attemptCount: 6 });
 });

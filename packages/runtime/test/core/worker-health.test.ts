@@ -77,3 +77,20 @@ describe("a worker on which tasks fail", () => {
     expect(health.exclusionOf("w1", "j1.0", 0)).toBeUndefined();
   });
 });
+
+test("an exclusion does not expire early, and an expired one does not count toward that from all stages", () => {
+  const health = createWorkerHealth(options);
+  for (const partition of [0, 1]) fail(health, "j1.0", partition);
+  expect(health.expire(999)).toEqual([]);
+  fail(health, "j2.0", 0, 1_000);
+  expect(fail(health, "j2.0", 1, 1_000)).toEqual(["j2.0"]);
+});
+
+test("further failures do not prolong the exclusion from all stages", () => {
+  const health = createWorkerHealth(options);
+  for (const stage of ["j1.0", "j1.1"]) for (const partition of [0, 1]) fail(health, stage, partition);
+  fail(health, "j1.2", 0, 500);
+  expect(fail(health, "j1.2", 1, 500)).toEqual(["j1.2"]);
+  expect(health.expire(999)).toEqual([]);
+  expect(health.exclusionOf("w1", "j2.0", 1_000)).toBeUndefined();
+});

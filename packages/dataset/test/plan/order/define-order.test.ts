@@ -32,6 +32,33 @@ test.each<readonly [string, () => DataFrame, string]>([
   ["a window over all rows", () => sales().select(expr("rank() over (order by day)")), "1, 2, 3, 4"],
   ["a sort below dropDuplicates", () => sales().orderBy("day").dropDuplicates("shop").select("day"), "1, 2"],
   ["a sort in the engine's SQL", () => tutti.sql`select day from ${sales()} order by shop`, "4, 2, 3, 1"],
+  ["a sort below a cache", () => newest().cache().select("day"), "4, 3, 2, 1"],
+  [
+    "a sort below a subquery",
+    () =>
+      newest()
+        .filter(col("day").isIn(notes().select("at")))
+        .select("day"),
+    "3, 1",
+  ],
+  ["a sort below a generator", () => newest().limit(2).select(expr("explode(array(day, (select 0D)))")), "4, 0, 3, 0"],
+  ["a sort below distinct", () => sales().orderBy("day").select("shop").distinct(), "b, a"],
+  ["a sort below a semi join", () => newest().join(notes(), expr("day = at"), "semi").select("day"), "3, 1"],
+  ["a sort below the engine's SQL", () => newest().filter("day <> 3").select("day"), "4, 2, 1"],
+  ["the operands of a union", () => newest().union(sales().distinct()).select("day"), "4, 3, 2, 1, 2, 4, 1, 3"],
+  ["the values of an intersection", () => newest().intersect(sales()).select("day"), "2, 4, 1, 3"],
+  [
+    "the values of groups among ties",
+    () => sales().groupBy("day", "shop").count().orderBy("shop").select("day"),
+    "2, 4, 1, 3",
+  ],
+  ["the keys of dropDuplicates", () => sales().dropDuplicates("day").select("day"), "1, 2, 3, 4"],
+  ["the keys of a rollup", () => sales().rollup("shop").count(), "null 4, a 2, b 2"],
+  [
+    "the keys of groups in the engine's SQL",
+    () => tutti.sql`select first(-day) as x, day from ${sales()} group by 2`,
+    "-1 1, -2 2, -3 3, -4 4",
+  ],
   [
     "exact columns before those that can vary",
     () =>
@@ -63,6 +90,7 @@ test("a seed samples groups as their rows in order", async () => {
 test.each([
   ["first(qty)", "a null, b 100"],
   ["first(qty, true)", "a 10, b 100"],
+  ["listagg(string(int(day)), '+')", "a 4+2, b 3+1"],
   ["last(day)", "a 2, b 1"],
   ["collect_list(day)", "a [4,2], b [3,1]"],
 ])("%s follows an earlier sort, also after a window has mixed the rows", async (value, lines) => {
@@ -84,4 +112,45 @@ test.each([
   ["row_number() over (order by day desc)", "4, 3, 2, 1"],
 ])("after a sort, %s gives %s", async (value, lines) => {
   expect((await linesOf(sales().orderBy("day").select(expr(value)))).join(", ")).toBe(lines);
+});
+
+test.each(["uuid()", "rank() over (order by -id)", "(select 0) - id", "explode(array(rand()))"])(
+  "ids follow an exact column, and not %s before it",
+  async (value) => {
+    const rows = tutti.sparkSql(`select distinct * from (select ${value} as x, id from range(12))`);
+    const numbered = rows.withColumn("position", monotonicallyIncreasingId());
+    expect(await numbered.filter(expr("position = id")).count()).toBe(12);
+  },
+);
+
+test("ids among aggregates follow the keys, and ids beside a window follow the input", async () => {
+  const groups = sales()
+    .groupBy("shop")
+    .agg(() => ({ position: monotonicallyIncreasingId() }));
+  expect(await sortedLinesOf(groups)).toEqual(["a 0", "b 1"]);
+  const ranked = sales().select(expr("rank() over (order by day)"), monotonicallyIncreasingId());
+  expect(await sortedLinesOf(ranked)).toEqual(["1 2", "2 3", "3 0", "4 1"]);
+});
+
+test.each<readonly [string, () => DataFrame]>([
+  ["a sample of a filter", () => sales().filter(expr("day > 1")).sample(0.5, 1)],
+  ["seeded values of a union", () => sales().union(sales()).limit(5).withColumn("r", rand(1))],
+  ["seeded values of a total", () => sales().groupBy().count().withColumn("r", rand(1))],
+  ["dropDuplicates", () => sales().dropDuplicates("shop")],
+  [
+    "first",
+    () =>
+      sales()
+        .groupBy("shop")
+        .agg(() => ({ x: expr("first(day)") })),
+  ],
+  ["dropDuplicates of groups", () => sales().groupBy("shop", "day").count().dropDuplicates("shop")],
+])("%s needs no sort", async (_, frame) => {
+  expect(await frame().explain({ sql: true })).not.toContain("ORDER BY");
+});
+
+test("a join of groups is numbered by its exact columns, because nobody has sorted the groups", async () => {
+  const groups = sales().groupBy("shop", "day").count().select("day");
+  const joined = groups.crossJoin(tutti.rangeFrame(1)).select("day", monotonicallyIncreasingId());
+  expect(await linesOf(joined)).toEqual(["1 0", "2 1", "3 2", "4 3"]);
 });

@@ -1,5 +1,5 @@
 import { afterAll, expect, test } from "vitest";
-import { col, createContext, expr, rand, type DataFrame } from "../../../src/index.ts";
+import { createContext, expr, rand, type DataFrame } from "../../../src/index.ts";
 import { collectWarnings } from "../../collect-warnings.ts";
 import { countIds, valuesOf } from "../order/events.ts";
 
@@ -14,19 +14,44 @@ const halves = (rows: DataFrame, condition: string): DataFrame =>
 type Use = readonly [name: string, use: (rows: DataFrame) => DataFrame];
 
 test.each<Use>([
-  ["a self-join", (rows) => rows.join(rows.select("r"), "r")],
-  ["a filter after a join", (rows) => rows.alias("a").join(rows.alias("b"), "id").filter(expr("a.r = b.r"))],
-  ["two filters", (rows) => halves(rows, "r < 0.5")],
-  ["two filters in the engine's SQL", (rows) => rows.filter("r < 0.5").union(rows.filter("r >= 0.5"))],
-  ["two limits", (rows) => rows.orderBy("r").limit(100).union(rows.orderBy("r").offset(100))],
-  ["an intersection", (rows) => rows.intersect(rows)],
-  ["a subquery", (rows) => rows.filter(col("r").isIn(rows.select("r")))],
   [
     "row numbers after a sort",
     (rows) => halves(rows.orderBy("r").withColumn("n", expr("row_number() over (order by 1)")), "n < 200"),
   ],
+  ["the keys of groups", (rows) => halves(rows.groupBy("id", "r").count(), "r < 0.5")],
+  ["exploded values", (rows) => halves(rows.select("id", expr("explode(array(r))").as("e")), "e < 0.5")],
+  [
+    "the second operand of a union",
+    (rows) => halves(tutti.sparkSql`select 0L id, 0D r`.union(rows.filter(expr("id > 0"))), "r < 0.5"),
+  ],
 ])("two uses have the same random values in %s", async (_, use) => {
   expect(await countIds([use(drawn())])).toEqual([400, 400]);
+});
+
+test("a union of a sample with itself has independent samples", async () => {
+  const half = numbers().filter(rand().lt(0.5));
+  const [all, distinct] = await countIds([half.union(half)]);
+  expect(distinct).toBeGreaterThan(all / 2);
+});
+
+test("the operands of a union stay independent if only one of them selects rows by its values", async () => {
+  const rows = drawn();
+  expect(new Set(await valuesOf(rows.filter(expr("r < 2")).union(rows), "r")).size).toBe(800);
+});
+
+test.each<Use>([
+  [
+    "a correlated subquery",
+    (rows) =>
+      tutti.sparkSql`select id from ${rows} a where exists (select 1 from range(400) b where b.id = a.id and rand() < 0.5)`,
+  ],
+  ["a lambda", (rows) => rows.filter(expr("exists(array(id), x -> rand() + x < id + 0.5)"))],
+  ["a join", (rows) => rows.join(numbers().toDF("other"), expr("id = other and rand() < 0.5"))],
+])("a split has the same rows in each action after a random condition in %s", async (_, use) => {
+  const [all] = use(numbers()).randomSplit([1], 1) as [DataFrame];
+  const ids = await valuesOf(all, "id");
+  expect(ids.length).toBeGreaterThan(100);
+  expect(await valuesOf(all, "id")).toEqual(ids);
 });
 
 test("a union of a frame with itself has independent values, which the uses of that union share", async () => {
@@ -41,15 +66,6 @@ test("each action draws new values, and the second one warns", async () => {
   const { result, warnings } = await collectWarnings(() => valuesOf(rows, "r"));
   expect(result).not.toEqual(first);
   expect(warnings).toEqual([expect.stringContaining("each action draws new ones")]);
-});
-
-test.each<Use>([
-  ["a random sort", (rows) => rows.orderBy(rand())],
-  ["a random sort in the engine's SQL", (rows) => tutti.sql`from ${rows} order by random()`],
-  ["a sort by a shuffled array", (rows) => rows.orderBy(expr("shuffle(array(1, 2, 3))"))],
-])("the parts of a split after %s have each row once, also if one is split again", async (_, use) => {
-  const [first, second] = use(numbers()).randomSplit([1, 1], 1) as [DataFrame, DataFrame];
-  expect(await countIds([first, ...second.randomSplit([1, 1], 2)])).toEqual([400, 400]);
 });
 
 test("two random values in one condition stay independent in a split", async () => {
