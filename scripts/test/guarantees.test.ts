@@ -234,7 +234,11 @@ const evidence: Readonly<Record<string, readonly [Evidence, ...Evidence[]]>> = {
   "If a task runs more than once": [
     killedWorker,
     killedWriter,
-    dataset("rdd/computed-once.long", "an iterator counts a lost shuffle once in accumulators"),
+    [
+      "dataset/test/rdd/computed-once.ts",
+      "an iterator counts a lost shuffle once in accumulators",
+      "computed-once.test.ts",
+    ],
     ["dataset/test/spark/javascript/failures.on-spark.ts", "results and accumulators are exact", "spark"],
   ],
   "A job never mixes two versions": [cluster],

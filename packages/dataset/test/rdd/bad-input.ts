@@ -39,7 +39,7 @@ export function testBadInput(open: () => Context | Promise<Context>): void {
   });
 
   test("URLs of unsupported file systems are refused for reading and writing", async () => {
-    for (const place of ["ftp://bucket/lines.txt", "oss://host:8020/lines.txt", "file://elsewhere/lines.txt"]) {
+    for (const place of ["ftp://127.0.0.1/lines.txt", "oss://127.0.0.1/lines.txt", "file://127.0.0.1/lines.txt"]) {
       const read = await refusal(() => tutti.textFile(place).count());
       expect(read).toMatchObject({ code: "invalid-argument" });
       expect(read.message).toContain(place);

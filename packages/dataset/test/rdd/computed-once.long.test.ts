@@ -1,80 +1,18 @@
 import { globSync } from "node:fs";
 import { scratchFolder } from "@tutti/testkit";
-import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
-import { createContext, struct, t, type Rdd } from "../../src/index.ts";
-import { openLosingContext } from "./losing-context.ts";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { createContext } from "../../src/index.ts";
+import { testComputedOnce } from "./computed-once.ts";
 
 const four = { partitionCount: 4 };
 
-async function iterate<T>(rdd: Rdd<T>): Promise<T[]> {
-  const rows: T[] = [];
-  for await (const row of rdd.toLocalIterator()) rows.push(row);
-  return rows;
-}
+describe("on two threads", () => testComputedOnce(2));
 
-describe.each([0, 2])("with %i threads", (threads) => {
-  const tutti = createContext({ threads, failOnWarnings: ["TUTTI_UNUSED_CACHE", "TUTTI_REPEATED_SHUFFLE"] });
-  afterAll(() => tutti.close());
-  const draws = () => tutti.range(40, four).map(() => Math.random());
-
-  test("an iterator returns each row of a random sort once", async () => {
-    const rows = await iterate(tutti.range(1000, four).sortBy(() => Math.random()));
-    expect(rows.sort((a, b) => a - b)).toEqual(await tutti.range(1000).collect());
-  });
-
-  test("an action in the loop over an iterator reads the same cache", async () => {
-    const cached = draws().cache();
-    for await (const draw of cached.toLocalIterator()) expect(await cached.collect()).toContain(draw);
-  });
-
-  test("an iterator warns before it computes a lost shuffle again", async () => {
-    const { own, loseCache } = openLosingContext({ threads, failOnWarnings: ["TUTTI_REPEATED_SHUFFLE"] });
-    const cached = own.range(40, four).repartition(4).cache();
-    const loop = async () => {
-      for await (const _ of cached.toLocalIterator()) loseCache(0);
-    };
-    await expect(loop()).rejects.toMatchObject({ warningCode: "TUTTI_REPEATED_SHUFFLE" });
-  });
-
-  test.each([false, true])("an iterator counts a lost shuffle once in accumulators (cached: %s)", async (isCached) => {
-    vi.spyOn(process, "emitWarning").mockReturnValue();
-    const { own, loseCache } = openLosingContext({ threads });
-    const before = own.accumulator(0);
-    const after = own.accumulator(0);
-    const shuffled = own
-      .range(40, four)
-      .map((n) => (before.add(1), n))
-      .repartition(4);
-    const counted = (isCached ? shuffled.cache() : shuffled).map((n) => (after.add(1), n));
-    const rows = new Set<number>();
-    for await (const row of counted.toLocalIterator()) if (rows.add(row).size === 1) loseCache(0);
-    expect([rows.size, before.value(), after.value()]).toEqual([40, 40, 40]);
-  });
-
-  test("actions that run at once share one cache, even if the first is aborted", async () => {
-    const cached = draws().cache();
-    const first = new AbortController();
-    tutti.events.once("taskFinished", () => first.abort());
-    const aborted = expect(cached.collect({ signal: first.signal })).rejects.toMatchObject({ code: "canceled" });
-    const results = await Promise.all([cached.collect(), iterate(cached), cached.map((x) => x).collect()]);
-    await aborted;
-    for (const result of results) expect(result).toEqual(await cached.collect());
-  });
-
-  test("an action that waits for a cache can time out", async () => {
-    const cached = tutti
-      .range(Number.MAX_SAFE_INTEGER)
-      .filter(() => false)
-      .cache();
-    const first = new AbortController();
-    const endless = cached.count({ signal: first.signal });
-    await expect(cached.count({ timeoutMs: 5 })).rejects.toMatchObject({ code: "timeout" });
-    first.abort();
-    await expect(endless).rejects.toMatchObject({ code: "canceled" });
-  });
-
-  test("an action does not wait for the side effects of the one that has filled its cache", async () => {
-    const cached = draws().coalesce(1).cache();
+test.each([0, 2])(
+  "with %i threads, an action does not wait for the side effects of the one that has filled its cache",
+  async (threads) => {
+    await using tutti = createContext({ threads });
+    const cached = tutti.range(40, four).coalesce(1).cache();
     const first = new AbortController();
     const endless = cached
       .flatMap(function* () {
@@ -84,32 +22,8 @@ describe.each([0, 2])("with %i threads", (threads) => {
     expect(await cached.count()).toBe(40);
     first.abort();
     await expect(endless).rejects.toMatchObject({ code: "canceled" });
-  });
-
-  test("a job can read a cache both directly and through a frame", async () => {
-    const cached = draws()
-      .map((x) => ({ x }))
-      .cache();
-    const both = cached
-      .toDF(struct({ x: t.double }))
-      .rdd.union(cached)
-      .distinct();
-    expect(await Promise.all([both.count(), both.count()])).toEqual([40, 40]);
-  });
-
-  test("cache() as a statement warns when a second action computes the original", async () => {
-    const rows = draws();
-    rows.cache();
-    await iterate(rows);
-    await expect(rows.map(String).count()).rejects.toThrow(/computed-once.*`const cached = rows.cache\(\);`/);
-  });
-
-  test("the original of a cache that was used can be read again", async () => {
-    const rows = draws();
-    await rows.cache().count();
-    expect(await rows.collect()).not.toEqual(await rows.collect());
-  });
-});
+  },
+);
 
 test("a break saves the steps after the shuffle, and frees its files", async () => {
   const spillDirectory = scratchFolder();

@@ -46,17 +46,6 @@ describe("an RDD that grows in a loop runs", () => {
   });
 });
 
-test("a union gives each task the rows of its own partition only", async () => {
-  const first = tutti.parallelize([1, 2, 3], { partitionCount: 2 });
-  const second = tutti.parallelize([4], { partitionCount: 1 });
-  const keyed = tutti
-    .parallelize([[5, 0] as const], { partitionCount: 1 })
-    .reduceByKey((a, b) => a + b, { partitionCount: 1 })
-    .keys();
-  const parts = tutti.union([first, second, keyed, first, second]);
-  expect(await parts.glom().collect()).toEqual([[1], [2, 3], [4], [5], [1], [2, 3], [4]]);
-});
-
 test("an RDD that is too deep is refused with advice", async () => {
   const deep = repeat(20_000, (rdd) => rdd.union(tutti.emptyRdd<number>()).map((x) => x));
   for (const act of [() => deep.count(), () => deep.getNumPartitions(), () => deep.toDebugString()]) {

@@ -7,16 +7,6 @@ class Tally {
   count = 1;
 }
 
-test("an instance within a zero value causes a warning, and built-in classes cause none", async () => {
-  await using tutti = createContext();
-  const fold = (zero: object) =>
-    collectWarnings(() => tutti.range(2).aggregate(zero, { add: (sum) => sum, merge: (sum) => sum }));
-  expect(await fold({ at: new Date(), sums: new Map([[1, new Float64Array(2)]]) })).toEqual([]);
-  expect(await fold({ all: [new Tally()] })).toEqual([
-    expect.stringContaining("Tally in the initial value of aggregate"),
-  ]);
-});
-
 test.each([0, 1])(
   "an instance in an accumulator causes a warning only if it is copied, with %i threads",
   async (threads) => {

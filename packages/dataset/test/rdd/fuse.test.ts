@@ -141,3 +141,24 @@ test("a loop pauses within a long result of flatMap, even if no row reaches its 
   for (const make of [generateLoop, chainLoop])
     expect(make({ steps, closures: dropping, sink: { kind: "count", rowCount: 0 } })!([0]).next().done).toBe(false);
 });
+
+test.each([
+  ["map", "push", 3],
+  ["map", "combine", 3],
+  ["flatMap", "count", 3],
+  ["map", "count", 0],
+  ["filter", "push", 0],
+] as const)("with three large rows, %s before the sink %s pauses %i times", (kind, sinkKind, count) => {
+  const row = ["x".repeat(600_000)];
+  const sinks = {
+    push: { kind: "push", rows: [] },
+    count: { kind: "count", rowCount: 0 },
+    combine: { kind: "combine", combine: { create: undefined, merge: () => 0 }, table: createKeyedTable() },
+  } satisfies Record<string, LoopSink>;
+  const steps: ElementStep[] = [
+    { kind: "filter", fn: 0 },
+    { kind, fn: 0 },
+  ];
+  for (const make of [generateLoop, chainLoop])
+    expect([...make({ steps, closures: [() => row], sink: sinks[sinkKind] })!([row, row, row])]).toHaveLength(count);
+});

@@ -84,3 +84,30 @@ test("a table has one value per key for all types of keys", () => {
   );
   fc.assert(property);
 });
+
+test("keys have the hashes of earlier releases, whose workers must choose the same partitions", () => {
+  const keys = [
+    1,
+    -1,
+    2 ** 31 - 1,
+    2 ** 31,
+    0.5,
+    "word",
+    1n,
+    true,
+    null,
+    undefined,
+    new Date(1),
+    [1],
+    { b: 1, a: 2, c: 3 },
+  ];
+  expect(keys.map(hashKey)).toEqual([
+    1364076727, 2180083513, 4190899880, 2721474830, 2427496757, 3956802879, 1494497351, 2776818722, 1693486945,
+    910896560, 4046913641, 731422901, 2049190355,
+  ]);
+});
+
+test("an object without a prototype is a key, and a subclass of Date is none", () => {
+  expect(canonicalKey(Object.assign(Object.create(null), { a: 1 }))).toBe(canonicalKey({ a: 1 }));
+  expect(() => canonicalKey(new (class Day extends Date {})())).toThrow("an instance of Day");
+});

@@ -46,3 +46,24 @@ test("an action that fills a cache twice counts its accumulators once", async ()
   await cached.foreach(count);
   expect(seen.value()).toBe(30);
 });
+
+test("an iterator computes a lost cache without a shuffle again, and does not warn", async () => {
+  const { own, loseCache } = openLosingContext({ failOnWarnings: ["TUTTI_REPEATED_SHUFFLE"] });
+  const rows: number[] = [];
+  for await (const row of own.range(3, { partitionCount: 3 }).cache().toLocalIterator())
+    if (rows.push(row) === 1) loseCache(0);
+  expect(rows).toEqual([0, 1, 2]);
+});
+
+test("the loss of a cache leaves an unrelated cache of the same job alone", async () => {
+  const { own, loseCache } = openLosingContext();
+  const draw = () =>
+    own
+      .range(1)
+      .map(() => Math.random())
+      .cache();
+  const both = draw().union(draw());
+  const before = await both.collect();
+  loseCache(0);
+  expect((await both.collect()).map((one) => before.includes(one))).toEqual([false, true]);
+});

@@ -64,3 +64,15 @@ test("strings with long common parts are sorted as by their comparison, and ties
     }),
   );
 });
+
+test.each([
+  [new Date(1), new Date(2)],
+  [[1, 9], [2]],
+  [
+    [1, 1],
+    [1, 2],
+  ],
+  ["B", "a"],
+])("%j comes before %j", (low, high) => {
+  expect([compareKeys(low, high), compareKeys(high, low)].map(Math.sign)).toEqual([-1, 1]);
+});

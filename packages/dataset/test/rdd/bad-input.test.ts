@@ -4,33 +4,9 @@ import { describe, expect, test } from "vitest";
 import { createContext } from "../../src/index.ts";
 import { refusal, testBadInput } from "./bad-input.ts";
 
-/** `npm run test:long` checks the same on worker processes. */
+/** `npm run test:long` checks the same on threads and worker processes. */
 describe("in process", () => {
   testBadInput(() => createContext());
-});
-
-describe("on two threads", () => {
-  testBadInput(() => createContext({ threads: 2 }));
-});
-
-test("an endless function costs its thread, but does not stop the program", async () => {
-  const tutti = createContext({ threads: 1 });
-  const endless = tutti.parallelize([1]).map((x) => {
-    for (;;) if (x !== 1) return x;
-  });
-  expect(await refusal(() => endless.collect({ timeoutMs: 50 }))).toMatchObject({ code: "timeout" });
-  expect(await tutti.parallelize([1, 2]).count()).toBe(2);
-  await tutti.close();
-});
-
-test("a lost thread is replaced, and a task that always kills its thread fails the job", async () => {
-  const tutti = createContext({ threads: 2 });
-  const deadly = tutti.parallelize([1, 2, 3], { partitionCount: 3 }).map((x) => (x === 2 ? process.exit(1) : x));
-  const error = await refusal(() => deadly.collect());
-  expect(error).toMatchObject({ code: "worker-lost" });
-  expect(error.message).toContain("4 attempts");
-  expect(await tutti.parallelize([1, 2, 3]).count()).toBe(3);
-  await tutti.close();
 });
 
 test("a context refuses invalid and contradictory options", async () => {
@@ -63,4 +39,17 @@ test("zero threads mean that jobs run in this thread, as in an executor", async 
       .first(),
   ).toBe(threadId);
   await tutti.close();
+});
+
+test("an instance within a zero value causes a warning, and built-in classes cause none", async () => {
+  class Tally {
+    count = 1;
+  }
+  await using tutti = createContext();
+  const fold = (zero: object) =>
+    collectWarnings(() => tutti.range(2).aggregate(zero, { add: (sum) => sum, merge: (sum) => sum }));
+  expect(await fold({ at: new Date(), sums: new Map([[1, new Float64Array(2)]]) })).toEqual([]);
+  expect(await fold({ all: [new Tally()] })).toEqual([
+    expect.stringContaining("Tally in the initial value of aggregate"),
+  ]);
 });

@@ -1,0 +1,3 @@
+import { testComputedOnce } from "./computed-once.ts";
+
+testComputedOnce(0);

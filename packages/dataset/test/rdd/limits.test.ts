@@ -1,0 +1,4 @@
+import { createContext } from "../../src/index.ts";
+import { testRowLimits } from "./limits.ts";
+
+testRowLimits(() => createContext());

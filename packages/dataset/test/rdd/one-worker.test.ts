@@ -1,0 +1,122 @@
+// The paths of RDDs that only a cluster takes.
+import { cpSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { collectWarnings, scratchFolder } from "@tutti/testkit";
+import { afterAll, expect, test, vi } from "vitest";
+import { startLocalCluster } from "../../../runtime/test/cluster/local-cluster.ts";
+import { createContext } from "../../src/index.ts";
+import { drain } from "./drain.ts";
+
+const local = createContext();
+afterAll(() => local.close());
+const directory = scratchFolder();
+const cluster = await startLocalCluster({ workerCount: 1 });
+afterAll(() => cluster.close());
+
+const two = { partitionCount: 2 };
+
+test("a second driver commits the files of a detached job, and says that it reuses the result", async () => {
+  const first = (await cluster.comeBack()).detachedAs("save");
+  const second = (await cluster.comeBack()).detachedAs("save");
+  const save = (executor: typeof first): Promise<unknown> =>
+    createContext({ executor, ownsExecutor: false })
+      .parallelize(["a", "b"], { partitionCount: 2 })
+      .saveAsTextFile(`${directory}/out`);
+  // The first driver stops for ever between its job and its commit.
+  await new Promise(
+    (stopped, failed) =>
+      void save({ ...first, run: (job) => new Promise(() => void first.run(job).then(stopped, failed)) }).catch(failed),
+  );
+  expect(await collectWarnings(() => save(second))).toContainEqual(expect.stringMatching(/"save".* reuses .* s ago/));
+  expect([
+    await local.textFile(`${directory}/out`).collect(),
+    readdirSync(directory).filter((name) => name !== "again"),
+  ]).toEqual([["a", "b"], ["out"]]);
+  rmSync(`${directory}/out`, { recursive: true });
+  const third = (await cluster.comeBack()).detachedAs("save");
+  await collectWarnings(() => expect(save(third)).rejects.toThrow(/write-failed.*another name in detachedAs/));
+});
+
+test("a restarted program gets past a save only if the directory has the files of its job", async () => {
+  const driver = await cluster.comeBack();
+  const program = async (name: string): Promise<unknown> => {
+    const tutti = createContext({ executor: driver.detachedAs(name), ownsExecutor: false });
+    const { rowCount } = await tutti
+      .parallelize(["a", "b"], { partitionCount: 3 })
+      .saveAsTextFile(`${directory}/again`);
+    return [
+      rowCount,
+      await tutti
+        .range(4)
+        .map(() => Math.random())
+        .sum(),
+    ];
+  };
+  const first = await program("night");
+  const warnings = await collectWarnings(async () => expect(await program("night")).toEqual(first));
+  expect(warnings.filter((one) => one.includes("reuses"))).toHaveLength(2);
+  await expect(program("another night")).rejects.toMatchObject({ code: "output-exists" });
+  const output = `${directory}/again`;
+  const original = scratchFolder();
+  cpSync(output, original, { recursive: true });
+  for (const change of [
+    () => writeFileSync(`${output}/part-00002`, "c\n"),
+    () => writeFileSync(`${output}/more.txt`, "c\n"),
+    () => renameSync(`${output}/part-00002`, `${output}/part-00003`),
+    () => rmSync(`${output}/_SUCCESS`),
+  ]) {
+    change();
+    await expect(program("night"), String(change)).rejects.toMatchObject({ code: "output-exists" });
+    rmSync(output, { recursive: true });
+    cpSync(original, output, { recursive: true });
+  }
+});
+
+test("a detached iterator warns only if it repeats a shuffle", async () => {
+  await using tutti = createContext({
+    executor: (await cluster.comeBack()).detachedAs("iterate"),
+    ownsExecutor: false,
+  });
+  const numbers = tutti.range(4, two);
+  const warningsOf = (rdd: typeof numbers) =>
+    collectWarnings(async () => expect(await drain(rdd.toLocalIterator())).toHaveLength(4));
+  expect(await warningsOf(numbers.coalesce(2))).toEqual([]);
+  expect(await warningsOf(numbers.repartition(2))).toEqual([expect.stringContaining("detached jobs cannot keep")]);
+});
+
+test("detached jobs keep all their shuffles, and jobs with side effects keep the last one", async () => {
+  const driver = await cluster.comeBack();
+  const stageCounts = async (executor: ReturnType<typeof driver.detachedAs>) => {
+    const run = vi.spyOn(executor, "run");
+    await using tutti = createContext({ executor, ownsExecutor: false });
+    const groups = tutti.range(2).keyBy(String).partitionBy(1).groupByKey().groupByKey();
+    await groups.count();
+    await groups.foreach(() => {});
+    return run.mock.calls.map(([job]) => job.stages.length);
+  };
+  expect(await stageCounts(driver.detachedAs("stages"))).toEqual([4, 4]);
+  expect(await stageCounts(driver)).toEqual([2, 3]);
+});
+
+test("only a cache without a shuffle may be repaired in parts, and its context frees both kinds", async () => {
+  const executor = await cluster.comeBack();
+  const [run, release] = [vi.spyOn(executor, "run"), vi.spyOn(executor, "release")];
+  const tutti = createContext({ executor, ownsExecutor: false });
+  const cached = tutti.range(4, two).cache().repartition(1).cache();
+  expect(await cached.count()).toBe(4);
+  const fills = run.mock.calls[0]![0].stages.filter(({ keepAs }) => keepAs !== undefined);
+  expect(fills.map(({ keepVersion }) => keepVersion)).toEqual([expect.any(String), undefined]);
+  await tutti.close();
+  for (const { keepAs } of fills) expect(release).toHaveBeenCalledWith(keepAs);
+});
+
+test("tasks report the bytes of the files that they read", async () => {
+  await using tutti = createContext({ executor: await cluster.comeBack(), ownsExecutor: false });
+  const file = `${scratchFolder()}/lines.txt`;
+  writeFileSync(file, "line\n".repeat(20));
+  let bytes = 0;
+  tutti.events.on("taskFinished", ({ inputBytes = 0 }) => (bytes += inputBytes));
+  await tutti
+    .union([tutti.textFile(file, two), tutti.wholeTextFiles(file).values(), tutti.range(1).map(String)])
+    .count();
+  await expect.poll(() => bytes).toBe(200);
+});

@@ -1,0 +1,70 @@
+import { RuntimeError } from "@tutti/runtime";
+import { scratchFolder } from "@tutti/testkit";
+import { expect, test } from "vitest";
+import { explainFailure } from "../../../src/rdd/planning/explain-failure.ts";
+import { jobOf, openWatchedContext, type Program } from "../watched-context.ts";
+
+const general = "use more partitions to make tasks smaller";
+const fromOldWorker = new RuntimeError("invalid-argument", "@tutti/dataset exports no task named runRddStage2");
+
+test.each<[string[], Program]>([
+  [[], (rdd) => rdd.map(Number).top(1)],
+  [["values of one key"], (rdd) => rdd.distinct().count()],
+  [["values of one key"], (rdd) => rdd.subtract(rdd).count()],
+  [["values of one key"], (rdd) => rdd.groupBy(Number).partitionBy(1).count()],
+  [["second RDD of cartesian"], (rdd) => rdd.cartesian(rdd).count()],
+  [["whole partition"], (rdd) => rdd.zip(rdd).count()],
+  [["whole partition"], (rdd) => rdd.pipe("cat").count()],
+  [
+    ["whole partition", "accumulated value"],
+    (rdd) =>
+      rdd
+        .glom()
+        .glom()
+        .reduce((left) => left),
+  ],
+])("the error for a full heap names what its stage holds: %j (%#)", async (needs, program) => {
+  const job = await jobOf(program);
+  const stage = `stage ${job.stages.length - 1}`;
+  const thrown = new RuntimeError("task-failed", `${stage}: raise heapBytesMax, or ${general}`, { cause: "heap" });
+  const { message, cause } = explainFailure(thrown, job) as Error;
+  const advice = needs.map((need): unknown => expect.stringContaining(need));
+  expect(message.split(". ")).toEqual([`[task-failed] ${stage}: raise heapBytesMax`, ...advice]);
+  expect(cause).toBe("heap");
+});
+
+test("the error for a full worker names its option", async () => {
+  const { tutti, run } = openWatchedContext();
+  run.mockRejectedValueOnce(new RuntimeError("out-of-memory", `stage 0: ${general}`));
+  await expect(tutti.wholeTextFiles(import.meta.filename).count()).rejects.toThrow(/--memory.*Each file must fit/);
+});
+
+test("other errors stay as they are", async () => {
+  const job = await jobOf((rdd) => rdd.count());
+  const messages = ["stage 0: failed", `stage 01: ${general}`, `no stage 0: ${general}`];
+  for (const error of [new Error(general), ...messages.map((message) => new RuntimeError("task-failed", message))])
+    expect(explainFailure(error, job)).toBe(error);
+});
+
+test("after it has met a worker up to 0.1.6, a context plans all shuffles", async () => {
+  const { tutti, run, jobs } = openWatchedContext();
+  const groups = tutti.range(3).groupBy(Number).groupByKey();
+  run.mockRejectedValueOnce(fromOldWorker);
+  expect([await groups.count(), await groups.count()]).toEqual([3, 3]);
+  expect(jobs().map(({ stages }) => stages.length)).toEqual([2, 3, 3]);
+});
+
+test("compression on a worker up to 0.1.6 fails with a remedy", async () => {
+  const { tutti, run } = openWatchedContext();
+  run.mockRejectedValueOnce(fromOldWorker);
+  const saving = tutti.range(1).distinct().saveAsTextFile(`${scratchFolder()}/out`, { compression: "gzip" });
+  await expect(saving).rejects.toThrow("compression requires @tutti/dataset 0.1.7");
+});
+
+test("a failed job runs once, and only one with side effects may have been applied", async () => {
+  const { tutti, jobs } = openWatchedContext();
+  const failing = tutti.range(1).map((): unknown => JSON.parse("{"));
+  await expect(failing.foreach(() => {})).rejects.toMatchObject({ maybeApplied: true });
+  await expect(failing.count()).rejects.not.toMatchObject({ maybeApplied: true });
+  expect(jobs()).toHaveLength(2);
+});

@@ -1,0 +1,48 @@
+import { expect, test } from "vitest";
+import { createGroups } from "../../../src/rdd/shuffle/external-groups.ts";
+import { blocksOf, taskWithBudget } from "../tasks/budget.ts";
+
+const merge = (left: unknown, right: unknown) => String(left) + String(right);
+
+/** Concatenates the values of each key, and checks the result. */
+function group(blocks: (readonly [number, string])[][], bytesMax: number) {
+  const { context, spilled } = taskWithBudget(bytesMax);
+  const groups = createGroups(context, merge);
+  const expected = new Map<number, string>();
+  for (const block of blocks) {
+    for (const [key, value] of block) {
+      groups.table.add(key, value, { create: undefined, merge });
+      expected.set(key, (expected.get(key) ?? "") + value);
+    }
+    groups.afterBlock(block);
+  }
+  const parts = [...groups.pairs()] as [number, string][][];
+  expect(parts.flat().sort(([left], [right]) => left - right)).toEqual([...expected]);
+  expect(spilled).not.toContainEqual([]);
+  return { spilledCount: spilled.flat().length, largestPart: Math.max(...parts.map(({ length }) => length)) };
+}
+
+test("groups spill only above their budget, in which a small key counts 32 bytes", () => {
+  const blocks = blocksOf(1, 100, (n) => [n, ""] as const);
+  expect([group(blocks, 3200).spilledCount, group(blocks, 3199).spilledCount]).toEqual([0, 100]);
+});
+
+test("spilled groups keep the order of their values, and return in small parts", () => {
+  const { spilledCount, largestPart } = group(
+    blocksOf(5, 100, (n) => [n % 100, String(n).padEnd(100)] as const),
+    15_000,
+  );
+  expect(spilledCount).toBe(300);
+  expect(largestPart).toBeLessThan(20);
+});
+
+test("a part of more than a megabyte is split again, unless it has only one key", () => {
+  const large = "x".repeat(1_100_000);
+  expect(
+    group(
+      blocksOf(1, 40, (n) => [n, large] as const),
+      0,
+    ).largestPart,
+  ).toBe(1);
+  expect(group([[[1, large]]], 0).spilledCount).toBe(1);
+});
