@@ -177,8 +177,8 @@ export interface Replica extends AsyncDisposable {
    * Passes the leadership from this replica to a voter that is in step, by default the most advanced one. Resolves when
    * this replica follows it. Proposals in flight may end with `proposal-lost`, as at every change of leader.
    *
-   * Rejects with `transfer-failed` if this replica does not lead, the voter is not in step or stops responding, or
-   * another member wins. `timeoutMs` has the default 10 000.
+   * Rejects with `transfer-failed` if this replica does not lead, the voter is not in step, or another member wins.
+   * `timeoutMs` has the default 10 000.
    */
   transferLeadership(to?: NodeId, options?: CallOptions): Promise<{ readonly leader: NodeId }>;
   /**

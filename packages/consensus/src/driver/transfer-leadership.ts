@@ -13,7 +13,6 @@ interface TransferParts {
 }
 
 const timeoutMsDefault = 10_000;
-const checkIntervalMs = 100;
 
 /** See `Replica.transferLeadership`. */
 export async function transferLeadership(
@@ -36,7 +35,6 @@ export async function transferLeadership(
     );
   }
   let stopListening = (): void => undefined;
-  let stopChecking = (): void => undefined;
   const limits = { ...options, timeoutMs: options.timeoutMs ?? timeoutMsDefault, maybeApplied: true };
   return waitForAnswer(context, limits, {
     begin: ({ resolve, reject }) => {
@@ -44,23 +42,11 @@ export async function transferLeadership(
         if (next === to) resolve({ leader: to });
         else if (next !== undefined) reject(failure(`member ${next} was elected instead of ${to}`));
       };
-      // With `slotPaxos()` the leader continues until it is replaced, so no election reports a lost successor.
-      const checkSuccessor = (): void => {
-        const status = replica.status();
-        if (status.leader !== id) return;
-        if (status.followers.some((follower) => follower.id === to))
-          stopChecking = context.clock.after(checkIntervalMs, checkSuccessor);
-        else reject(failure(`member ${to} does not respond, so ${id} still leads`));
-      };
       replica.events.on("leader", onLeader);
       stopListening = () => void replica.events.off("leader", onLeader);
       handOver(to);
-      checkSuccessor();
     },
-    end: () => {
-      stopListening();
-      stopChecking();
-    },
+    end: () => stopListening(),
   });
 }
 
