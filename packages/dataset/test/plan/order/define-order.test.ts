@@ -23,6 +23,11 @@ test.each<readonly [string, () => DataFrame, string]>([
   ["the keys of groups", () => sales().groupBy("day").max("qty").drop("day"), "1, 10, 100, null"],
   ["the values of distinct rows", () => sales().distinct().select("day"), "2, 4, 1, 3"],
   ["the values of an unsorted join", () => sales().join(notes(), expr("day = at")).select("note"), "x, z, y"],
+  [
+    "the values of a join of ranges",
+    () => tutti.sparkSql`select * from (select 2 - id from range(2)), range(1)`,
+    "1 0, 2 0",
+  ],
   ["the sorted left side of a join", () => newest().join(notes(), expr("day = at")).select("note"), "y, x, z"],
   [
     "a sort below a window",
