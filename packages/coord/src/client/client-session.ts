@@ -295,7 +295,7 @@ export class ClientSession implements Session {
   #createOp(path: string, data: Data, { mode = "persistent", acl = this.#acl }: CreateOptions): MultiOp {
     const flags = flagsOf(mode);
     // The path of a sequential node may end with a slash. Then its name is only the number.
-    const checked = path.endsWith("/") && path.length > 1 && flags !== 0 ? `${path}0` : path;
+    const checked = path.endsWith("/") && flags !== 0 ? `${path}0` : path;
     validatePath(checked, "create");
     checkAcl(acl, path, "create");
     const body = { path: withChroot(this.#chroot, path), data: this.#bytes(data, path, "create"), acl, flags };
