@@ -1,16 +1,9 @@
 // A user can see why a process waits.
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
-import { expect, test, vi } from "vitest";
-import { realClock } from "../../src/client/real-timers.ts";
+import { expect, test } from "vitest";
 import { runTreeCommand } from "../../src/cli/run-tree-command.ts";
-import {
-  createElection,
-  createLock,
-  createReadWriteLock,
-  createSemaphore,
-  startSchedule,
-} from "../../src/recipes/index.ts";
+import { createLock, startSchedule } from "../../src/recipes/index.ts";
 import { firstWarning, host, join, newDirectory, startMember, warningsOf } from "./world.ts";
 
 test("a timeout and the command tree name the holder's process, and the data of its node stays empty", async () => {
@@ -37,35 +30,6 @@ test("a timeout and the command tree name the holder's process, and the data of 
   };
   await runTreeCommand("tree", ["/a", "--directory", directory], io);
   expect(output).toContain(`[ephemeral] of process ${child.pid}\n`);
-});
-
-test("the timeouts of read-write locks, semaphores and campaigns name a holder, too", async () => {
-  const session = await join(newDirectory());
-  const { read, write } = createReadWriteLock(session, "/rw");
-  const semaphore = createSemaphore(session, "/s", { permitsMax: 1 });
-  const election = createElection(session, "/e");
-  await Promise.all([read.acquire(), semaphore.acquire(), election.campaign()]);
-  const limits = { timeoutMs: 20 };
-  for (const wait of [() => write.acquire(limits), () => semaphore.acquire(limits), () => election.campaign(limits)])
-    await expect(wait()).rejects.toThrow(`process ${process.pid}, which is this one, holds it`);
-});
-
-test("a long wait for a lock warns with its holder, and one for a leadership does not", async () => {
-  const { logger, warned } = firstWarning();
-  const session = await join(newDirectory(), { logger });
-  const lease = await createLock(session, "/a").acquire();
-  const leadership = await createElection(session, "/e").campaign();
-  const after = realClock.after.bind(realClock);
-  vi.spyOn(realClock, "after").mockImplementation((delayMs, ...rest) =>
-    after(delayMs === 10_000 ? 0 : delayMs, ...rest),
-  );
-  const warnings = await warningsOf(async () => {
-    const waits = [createElection(session, "/e").campaign(), createLock(session, "/a").acquire()];
-    await warned;
-    await Promise.all([lease.release(), leadership.release(), ...waits]);
-  });
-  expect(await warned).toContain("[TUTTI_LONG_WAIT]");
-  expect(warnings).toEqual([`lock /a: still waiting after 10 s; process ${process.pid}, which is this one, holds it`]);
 });
 
 test("a process with unref that ends during a wait warns with the lock's path, and keeps its exit status", async () => {

@@ -98,3 +98,9 @@ export function codeOf(call: Promise<unknown>): Promise<string> {
     (thrown: unknown) => (thrown as { code?: string }).code ?? String(thrown),
   );
 }
+
+export async function collect<T>(values: AsyncIterable<T>): Promise<readonly T[]> {
+  const all: T[] = [];
+  for await (const value of values) all.push(value);
+  return all;
+}

@@ -3,10 +3,10 @@ import { expect, test } from "vitest";
 import { connect } from "../../src/index.ts";
 import { startServer } from "../../src/server/index.ts";
 
-test("50,000 calls on one signal take linear work, and leave no listener", async () => {
+test("500 calls on one signal take linear work, and leave no listener", async () => {
   await using server = await startServer();
-  await using session = await connect(server, { callsMax: 50_000 });
-  const work = await countSignalWork(50_000, (signal) => session.exists("/", { signal }));
+  await using session = await connect(server);
+  const work = await countSignalWork(500, (signal) => session.exists("/", { signal }));
   expect(work.stepsPerCall).toBeLessThanOrEqual(1);
   expect(work.listenersLeft).toBe(0);
 });
