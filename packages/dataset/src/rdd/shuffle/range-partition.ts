@@ -71,7 +71,7 @@ export function chooseBounds(samples: readonly unknown[], sliceCount: number): u
   let slice = 1;
   for (const { key: candidate, weight } of sorted) {
     passed += weight;
-    if (slice >= sliceCount || passed * sliceCount <= slice * total) continue;
+    if (passed * sliceCount <= slice * total) continue;
     slice = Math.max(slice + 1, Math.ceil((passed * sliceCount) / total));
     // Skips equal bounds, because the slices between them would be empty.
     if (bounds.length === 0 || compareKeys(bounds.at(-1), candidate) < 0) bounds.push(candidate);
