@@ -79,7 +79,7 @@ function draw(count: number): readonly Mutant[] {
 
 async function judge(mutant: Mutant): Promise<void> {
   const title = `${nameOf(mutant)} ${describeMutant(mutant)}`;
-  const related = reaching.get(mutant.id) ?? new Set();
+  const related = new Set(mutant.isAtTopLevel() ? baseline.passed : reaching.get(mutant.id));
   if (related.size === 0) return console.log(`SURVIVED ${title} (no test reaches it)`);
   const tests = nearestTests(related, { source: mutant.file, msMax: Number(values.seconds) * 1000 });
   const hangMs = 30_000 + 4 * Math.max(...tests.map(({ ms }) => ms));

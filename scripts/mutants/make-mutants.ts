@@ -16,6 +16,8 @@ export interface Mutant {
   readonly replacement: string;
   /** The complete source line, which identifies the mutant. */
   readonly context: string;
+  /** True outside of functions and classes. Such code runs only once, when its module loads. */
+  readonly isAtTopLevel: () => boolean;
   /** Returns the text of the file with this change alone. */
   readonly text: () => string;
   /** True if TypeScript refuses the change, so that a programmer would notice it at once. */
@@ -73,8 +75,11 @@ export async function makeMutants(folder: URL, patterns: readonly string[]): Pro
     const inserted = operator === "LogicalOperator" ? `(${replacement})` : replacement;
     const mutated = (): string => text.slice(0, start) + inserted + text.slice(end);
     const isRefused = (): boolean => refuses(fileURLToPath(new URL(file, folder)), mutated());
+    const isAtTopLevel = (): boolean => !isInFunction(text, { pos: start, end });
     const original = text.slice(start, end);
-    return [{ id, file, line: line + 1, operator, original, replacement, context, text: mutated, isRefused }];
+    return [
+      { id, file, line: line + 1, operator, original, replacement, context, text: mutated, isAtTopLevel, isRefused },
+    ];
   });
   const textsWith = (ids: ReadonlySet<string>): Texts =>
     Object.fromEntries(made.files.map(({ name, content }) => [new URL(name, folder).href, withOnly(content, ids)]));
@@ -131,6 +136,15 @@ function assertionsIn(text: string): readonly ts.TextRange[] {
   };
   visit(ts.createSourceFile("", text, ts.ScriptTarget.ESNext, true));
   return found;
+}
+
+function isInFunction(text: string, { pos, end }: ts.TextRange): boolean {
+  const encloses = (node: ts.Node): boolean =>
+    node.getStart() <= pos &&
+    end <= node.end &&
+    (((ts.isFunctionLike(node) || ts.isClassLike(node)) && node.getStart() < pos) ||
+      ts.forEachChild(node, encloses) === true);
+  return encloses(ts.createSourceFile("", text, ts.ScriptTarget.ESNext, true));
 }
 
 function offsetOf(text: string, { line, column }: { readonly line: number; readonly column: number }): number {
