@@ -109,7 +109,7 @@ export function listChecks({ isShort }: { readonly isShort: boolean }): readonly
       group: "node22",
       commands: [
         ["node", "scripts/checks/test-on-node.ts", "22.18.0"],
-        ["node", "scripts/checks/test-on-node.ts", "22.22.0", ...newerNodeTests],
+        ["node", "scripts/checks/test-on-node.ts", "22.22.0", "--project=long:*", ...newerNodeTests],
       ],
       tools: ["openssl"],
     },

@@ -1,15 +1,15 @@
 /** Tests that run from Node.js 22.22 on: the Kafka client needs that version, and `setDefaultCACertificates` and `threadCpuUsage` 22.19. */
 export const newerNodeTests: readonly string[] = [
-  "packages/dataset/test/kafka/client.test.ts",
-  "packages/topics/test/remote/connect.test.ts",
+  "packages/dataset/test/kafka/client.long.test.ts",
+  "packages/topics/test/remote/connect.long.test.ts",
   "packages/dataset/test/files/http/http-download.test.ts",
-  "packages/dataset/test/files/hdfs/hdfs.test.ts",
+  "packages/dataset/test/files/hdfs/hdfs.long.test.ts",
   "packages/topics/test/client/changed-topics.test.ts",
   "packages/topics/test/client/codecs.test.ts",
   "packages/topics/test/client/untyped-calls.test.ts",
   "packages/topics/test/security/acls.test.ts",
   "packages/topics/test/options.test.ts",
-  "packages/topics/test/stored/0.1.3.test.ts",
+  "packages/topics/test/stored/0.1.3.long.test.ts",
   "packages/runtime/test/shipping/closure/capture.test.ts",
   "scripts/test/timeouts.test.ts",
 ];

@@ -201,7 +201,7 @@ const evidence: Readonly<Record<string, readonly [Evidence, ...Evidence[]]>> = {
 
   // Topics
   "The records of a partition keep the order": [contract("record", "stored once, in the order of the calls")],
-  "A retry of the client": [topics("remote/connect", "stored once although requests and responses are lost")],
+  "A retry of the client": [topics("remote/connect.long", "stored once although requests and responses are lost")],
   "An acknowledged record survives a killed process": [topics("kills/kills", "loses nothing that was acknowledged")],
   "It survives a power cut": [
     topics("sim/simulation.long", "power cuts and full disks lose nothing"),

@@ -49,7 +49,7 @@ const evidence: Readonly<Record<string, readonly (readonly Evidence[])[]>> = {
   topics: [
     [["topics/test/contract/in-process.test.ts", "in this process: $title"]],
     [
-      ["topics/test/remote/connect.test.ts", "on a server: $title"],
+      ["topics/test/remote/connect.long.test.ts", "on a server: $title"],
       ["topics/test/contract/check-contract.ts", '"our ensemble"', "kafka"],
     ],
     [["topics/test/contract/check-contract.ts", '"Apache Kafka"', "kafka"]],
