@@ -11,7 +11,7 @@ describe("a lease", () => {
     const lock = recipes.createLock(session, "/l");
     await lock.hold(async () => undefined);
     const { path, signal } = await lock.acquire();
-    const steps = [
+    const steps: (() => unknown)[] = [
       () => undefined,
       () => link.reconnect(),
       () => {

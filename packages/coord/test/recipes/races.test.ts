@@ -276,14 +276,14 @@ test("a shared value yields nothing for an empty node, a child or a reconnect, a
   const { session, other, link, settle } = await openScriptedWorld();
   const stop = new AbortController();
   const values = collect(recipes.createSharedValue(session, "/v", text).values({ signal: stop.signal }));
-  for (const step of [
+  const steps: (() => unknown)[] = [
     () => other.create("/v"),
     () => other.set("/v", "a"),
     () => other.create("/v/child"),
     () => link.reconnect(),
     () => stop.abort(),
-  ])
-    await settle().then(async () => void (await step()));
+  ];
+  for (const step of steps) await settle().then(step);
   expect(await values).toEqual([undefined, "a"]);
 });
 

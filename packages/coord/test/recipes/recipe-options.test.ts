@@ -80,7 +80,7 @@ test("no documented option or event causes a warning", async () => {
     await registration.update({ port: 2 });
     (await recipes.discoverService(session, "/r", "a", { ...limits, strategy: "random", seed: 1 })).all();
     const partitions = await recipes.joinPartitions(session, "/p", { ...claim, id: "a", partitions: [] });
-    for (const name of ["acquired", "released"] as const) partitions.events.on(name, String);
+    for (const name of ["acquired", "released"] as const) partitions.events.on(name, () => undefined);
     const settings = await recipes.openSettings(session, "/o", { a: { codec: text, default: "" } });
     for (const name of ["change", "invalid"] as const) settings.events.on(name, String);
     await settings.set("a", "b");

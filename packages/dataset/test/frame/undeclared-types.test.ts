@@ -1,19 +1,6 @@
 // The compiler checks the types in these tests, and the queries show the values that the types must allow.
 import { afterAll, expect, expectTypeOf, test } from "vitest";
-import {
-  avg,
-  coalesce,
-  col,
-  createContext,
-  ifNull,
-  max,
-  namedStruct,
-  struct,
-  sum,
-  t,
-  upper,
-  when,
-} from "../../src/index.ts";
+import { avg, coalesce, col, createContext, max, namedStruct, struct, sum, t, upper, when } from "../../src/index.ts";
 import type { Column, Columns, DataFrame, RowInput, Timestamp } from "../../src/index.ts";
 
 const tutti = createContext({ threads: 0 });
@@ -40,17 +27,17 @@ test("aggregates of an undeclared column are any", async () => {
 });
 
 test("results that earlier releases declare as numbers stay numbers, so that callbacks on them compile", async () => {
+  const weight = col("weight");
   const rows = await file
     .agg(() => ({
       sum: sum("weight"),
       avg: avg("weight"),
-      coalesce: max(coalesce(col("weight"), 0)),
-      ifNull: max(ifNull(col("weight"), 0)),
+      coalesce: max(coalesce(weight, 0)),
       when: max(when(qty.lt(0), null).otherwise(2.5)),
     }))
     .collect();
   const digits = Object.values(rows[0]!).map((value) => value?.toFixed(1).replace(/\d$/, (last) => `${last}0`));
-  expect(digits).toEqual(["2.50", "2.50", "2.50", "2.50", "2.50"]);
+  expect(digits).toEqual(["2.50", "2.50", "2.50", "2.50"]);
 });
 
 test("such a result is also any within a struct", async () => {

@@ -73,7 +73,7 @@ function testClassesContract(open: () => Executor | Promise<Executor>, { isInPro
     const failing = tutti.range(1).foreach((line) => {
       throw new RowError(line);
     });
-    await expect(failing).rejects.toMatchObject({ cause: expect.any(RowError) });
+    await expect(failing).rejects.toMatchObject({ cause: expect.any(RowError) as unknown });
   });
 
   test("a thrown error arrives even if a field is too large or cannot be serialized", async () => {
