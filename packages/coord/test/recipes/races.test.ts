@@ -316,3 +316,15 @@ test("a member does not keep a partition that it gets while its session is uncer
   await settle();
   expect(member.owned().get("a")?.signal.aborted).toBe(false);
 });
+
+test("after a lost response, a consumer lets its server catch up before it checks its claim", async () => {
+  const { session, link } = await openScriptedWorld();
+  const queue = recipes.createQueue(session, "/q");
+  await queue.put("job");
+  const item = await queue.take();
+  link.reset();
+  link.on("multi", "lost response");
+  await item.done();
+  expect(link.requests.find((request) => /^(sync|exists) /.test(request))).toMatch(/^sync /);
+  expect(await session.children("/q/entries")).toEqual([]);
+});

@@ -137,6 +137,8 @@ const otherCombining: readonly Case[] = [
     "null 4 a 1, null 4 a 1",
   ],
   ["crossJoin", (rows, other) => rows.limit(2).drop("v").crossJoin(other.limit(2).drop("k")), "a 1, a 5, b 1, b 5"],
+  ["dropDuplicatesWithinWatermark", (rows) => rows.dropDuplicatesWithinWatermark("k").select("k"), "a, b, c, null"],
+  ["sampleBy", (rows) => rows.stat.sampleBy("k", new Map([["a", 1]])), "a 1, a 1, a 2"],
   ["intersectAll", (rows, other) => rows.intersectAll(other), "a 1, a 1, null 4"],
   ["except", (rows, other) => rows.except(other.limit(3)), "a 2, b 3, c null"],
   ["exceptAll", (rows, other) => rows.exceptAll(other.limit(3)), "a 1, a 2, b 3, c null"],
@@ -157,4 +159,12 @@ test.each([...shuffling, ...otherCombining])("%s returns its rows", async (_, pr
 
 test.each(shuffling)("%s returns its rows in stages", async (_, program, lines) => {
   expect((await sortedLinesOf(build(program, staged))).join(", ")).toBe(lines);
+});
+
+test("stat returns correlations, covariances, quantiles and frequent values", async () => {
+  const { stat } = build((_, rows) => rows.withColumn("w", expr("-2 * v")));
+  expect(await stat.corr("v", "w")).toBeCloseTo(-1);
+  expect(await stat.cov("v", "w")).toBeCloseTo(-8.5);
+  expect(await stat.approxQuantile("v", [0, 1])).toEqual([1, 5]);
+  expect(await stat.freqItems(["k"], 0.4)).toEqual({ k: ["a"] });
 });

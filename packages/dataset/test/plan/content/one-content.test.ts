@@ -106,3 +106,17 @@ test("a query that fails on a row that a later filter removes runs the filter fi
   await expect(strictly("kind = 'note'")).rejects.toMatchObject({ code: "invalid-cast" });
   expect(await strictly("id = 1")).toEqual(["1 sale 5"]);
 });
+
+test("two frames that each have two uses keep their own rows", async () => {
+  const twice = (rows: DataFrame): DataFrame => rows.union(rows);
+  const both = twice(whole.rangeFrame(9).limit(1)).union(twice(whole.rangeFrame(9).limit(2)));
+  expect(await sortedLinesOf(both)).toEqual(["0", "0", "0", "0", "1", "1"]);
+});
+
+test("two uses of a correlated subquery with a limit each see their outer row", async () => {
+  const next: DataFrame = whole.sparkSql`
+    select (select b.id from range(9) b where b.id > a.id order by b.id limit 1) as low,
+      1 + (select b.id from range(9) b where b.id > a.id order by b.id limit 1) as high
+    from range(2) a`;
+  expect(await sortedLinesOf(next)).toEqual(["1 2", "2 3"]);
+});

@@ -19,6 +19,7 @@ test.each<readonly [string, () => DataFrame, string]>([
   ["a descending sort", () => newest().select("day"), "4, 3, 2, 1"],
   ["the input among ties", () => sales().orderBy("shop").select("day"), "4, 2, 3, 1"],
   ["an earlier sort among ties", () => sales().orderBy("day").orderBy("shop").select("day"), "2, 4, 1, 3"],
+  ["an earlier descending sort among ties", () => newest().orderBy("shop").select("day"), "4, 2, 3, 1"],
   ["a sort below a filter and a limit", () => newest().filter(expr("day <> 3")).limit(2).select("day"), "4, 2"],
   ["the keys of groups", () => sales().groupBy("day").max("qty").drop("day"), "1, 10, 100, null"],
   ["the values of distinct rows", () => sales().distinct().select("day"), "2, 4, 1, 3"],
@@ -158,4 +159,15 @@ test("a join of groups is numbered by its exact columns, because nobody has sort
   const groups = sales().groupBy("shop", "day").count().select("day");
   const joined = groups.crossJoin(tutti.rangeFrame(1)).select("day", monotonicallyIncreasingId());
   expect(await linesOf(joined)).toEqual(["1 0", "2 1", "3 2", "4 3"]);
+});
+
+test("the aggregates of a rollup order its total and the group of NULL, whose keys are equal", async () => {
+  const counts = sales()
+    .rollup("qty")
+    .agg(() => ({ n: expr("count(*)") }));
+  const negated = sales()
+    .rollup("qty")
+    .agg(() => ({ n: expr("-count(*)") }));
+  expect((await linesOf(counts.select("n", monotonicallyIncreasingId()))).slice(0, 2)).toEqual(["1 0", "4 1"]);
+  expect((await linesOf(negated.select("n", monotonicallyIncreasingId()))).slice(0, 2)).toEqual(["-4 0", "-1 1"]);
 });

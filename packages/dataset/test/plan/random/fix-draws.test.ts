@@ -81,3 +81,10 @@ test("a second split agrees with the first one on the rows that it has left", as
   const [again] = some.except(taken).randomSplit([1], 2) as [DataFrame];
   expect(await valuesOf(again, "id")).toEqual(await valuesOf(rest, "id"));
 });
+
+test("a split of a randomly filtered join can be read with and without the keys of its sides", async () => {
+  const joined: DataFrame = numbers().alias("a").join(tutti.rangeFrame(1).alias("b"), "id", "left");
+  const [all] = joined.filter(expr("exists(array(id), x -> rand() < 2)")).randomSplit([1], 1) as [DataFrame];
+  expect(await all.count()).toBe(400);
+  expect(await all.filter(expr("b.id is null")).count()).toBe(399);
+});
