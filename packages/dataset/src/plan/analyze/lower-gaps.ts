@@ -14,6 +14,7 @@ import { memoize } from "../../base/memoize.ts";
 import { resolvedText } from "../explain-plan.ts";
 import { literalText } from "../expression-text.ts";
 import { convertLiteral } from "./convert-literal.ts";
+import { withReleasedForm } from "./released-forms.ts";
 
 export function lowerGaps(plan: GapNode, input: ResolvedPlan): ResolvedPlan {
   const indexesOf = memoize(
@@ -33,7 +34,8 @@ export function lowerGaps(plan: GapNode, input: ResolvedPlan): ResolvedPlan {
           plan.isByColumn === true ? isNamed(index, names) : isChosen(index, names, value),
         );
         if (fill === undefined) return column;
-        return plan.isByColumn === true ? filledByName(column, fill.value) : filled(column, fill.value);
+        const ifFits = (): Resolved => (fits(column.type, fill.value) ? filled(column, fill.value) : column);
+        return plan.isByColumn === true ? withReleasedForm(filledByName(column, fill.value), ifFits) : ifFits();
       });
     case "replaceValues":
       return replaceColumns(input, (column, index) => {
@@ -97,18 +99,18 @@ function canHold(type: DataType, value: LiteralValue): boolean {
 
 function replaced(column: Resolved, pairs: readonly (readonly [LiteralValue, LiteralValue])[]): Resolved {
   const nullable = column.nullable || pairs.some(([, to]) => to === null);
-  const possible = pairs.filter(([from]) => canHold(column.type, from));
-  if (possible.length === 0) return { ...column, nullable };
-  return {
+  const caseOf = (chosen: typeof pairs): Resolved => ({
     kind: "case",
-    branches: possible.map(([from, to]) => ({
+    branches: chosen.map(([from, to]) => ({
       when: callWith("equal_null", [column, literalOf(from, column.type)]),
       value: literalOf(to, column.type),
     })),
     otherwise: column,
     type: column.type,
     nullable,
-  };
+  });
+  const possible = pairs.filter(([from]) => canHold(column.type, from));
+  return withReleasedForm(possible.length === 0 ? { ...column, nullable } : caseOf(possible), () => caseOf(pairs));
 }
 
 function dropGaps(plan: Extract<GapNode, { kind: "dropGaps" }>, input: ResolvedPlan): ResolvedPlan {

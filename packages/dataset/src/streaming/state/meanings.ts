@@ -8,6 +8,7 @@ import { foldPlan, inputsOf } from "../../plan/walk-plan.ts";
 import { memoize } from "../../base/memoize.ts";
 import type { Arguments } from "../../plan/functions/function-entry.ts";
 import { functionOf } from "../../plan/functions/registry.ts";
+import { releasedFormOf } from "../../plan/analyze/released-forms.ts";
 import { resolveTerm } from "../../plan/analyze/resolve-call.ts";
 
 /**
@@ -70,7 +71,7 @@ function joined(left: Described, right: Described): readonly Meaning[] {
  * releases may place differently.
  */
 export function meaningOf(expression: Resolved, columns: readonly Meaning[]): Meaning {
-  const of = memoize((one: Resolved): Meaning => meaningOfNode(one, columns, of));
+  const of = memoize((one: Resolved): Meaning => meaningOfNode(releasedFormOf(one), columns, of));
   return of(expression);
 }
 
