@@ -3,7 +3,7 @@
 import { randomUUID } from "node:crypto";
 import type { QueryRun } from "../../frame/session/frame-engine.ts";
 import { numberPlans } from "../../plan/content/equal-plans.ts";
-import { partsToComputeFirst } from "../../plan/content/extra-rows.ts";
+import { partsToComputeFirst, pushIntoUnions } from "../../plan/content/extra-rows.ts";
 import { isCorrelated } from "../../plan/physical/correlation.ts";
 import { fixTime } from "../../plan/physical/fix-time.ts";
 import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
@@ -24,7 +24,7 @@ export class FirstParts {
   /** Fills the tables, if the attempt needs any. Returns the plan that reads them. */
   async compute(given: ResolvedPlan, run: QueryRun): Promise<ResolvedPlan> {
     if (run.attempt?.mayFailLate !== true) return given;
-    const plan = fixTime(given, BigInt(Date.now()) * 1000n);
+    const plan = fixTime(pushIntoUnions(given), BigInt(Date.now()) * 1000n);
     const parts = partsToComputeFirst(plan);
     // Each part is a query of its own, so rows that it shares with another one need a table, too.
     const below = parts.includes(plan) ? [] : [...nodesBelow(parts)];

@@ -1,11 +1,12 @@
 import { memoize } from "../../base/memoize.ts";
 import { mayFail } from "../failures.ts";
 import { isCorrelated } from "../physical/correlation.ts";
+import { needsOtherRows } from "../physical/other-rows.ts";
 import { isUnseededRandom, isUserCall } from "../plan-traits.ts";
 import type { Resolved, ResolvedPlan } from "../resolved-plan.ts";
 import { isBlocking } from "../row-bound.ts";
 import { someExpression } from "../walk-expression.ts";
-import { expressionsOf, inputsOf, isUnionAll, nodesOf, partsOf } from "../walk-plan.ts";
+import { expressionsOf, foldPlan, inputsOf, isUnionAll, nodesOf, partsOf, withParts } from "../walk-plan.ts";
 
 /** Returns the nodes that stop later filters, so that they may compute rows that the result does not need. */
 export function nodesWithExtraRows(plan: ResolvedPlan): readonly ResolvedPlan[] {
@@ -39,6 +40,24 @@ export function partsToComputeFirst(plan: ResolvedPlan): readonly ResolvedPlan[]
   return parts;
 }
 
+/** Moves projections and filters into the operands of unions, so that a part there computes no unused column. */
+export function pushIntoUnions(plan: ResolvedPlan): ResolvedPlan {
+  const push = (node: ResolvedPlan): ResolvedPlan => {
+    if ((node.kind !== "project" && node.kind !== "filter") || !isCheap(node)) return node;
+    const { input: union, schema } = node;
+    if (union.kind !== "setOperation" || !isUnionAll(union)) return node;
+    if (node.kind === "project" && node.isMaterialized === true) return node;
+    if (expressionsOf(node).some((one) => someExpression(one, needsOtherRows))) return node;
+    return {
+      ...union,
+      left: push({ ...node, input: union.left }),
+      right: push({ ...node, input: union.right }),
+      schema,
+    };
+  };
+  return foldPlan<ResolvedPlan>(plan, (node, madeOf) => push(withParts(node, madeOf)));
+}
+
 /** The engine computes these nodes whole even for a reader that wants only their first rows. */
 const wholeKinds: ReadonlySet<ResolvedPlan["kind"]> = new Set(["aggregate", "sort", "distinct", "shared"]);
 
@@ -47,7 +66,9 @@ function isCheap(node: ResolvedPlan): boolean {
   const has = (test: (one: Resolved) => boolean): boolean =>
     expressionsOf(node).some((expression) => someExpression(expression, test));
   if (has(isUserCall) || has(isUnseededRandom)) return false;
-  if (node.kind === "join") return has((one) => one.kind === "call" && one.name === "eq");
+  // Other joins can multiply their rows.
+  if (node.kind === "join")
+    return (node.how === "semi" || node.how === "anti") && has((one) => one.kind === "call" && one.name === "eq");
   return node.kind === "project" || node.kind === "filter" || node.kind === "limit" || isUnionAll(node);
 }
 

@@ -33,6 +33,20 @@ describe("a loop", () => {
   test.each([
     ["a union with filtered unique rows", () => sales.filter(expr("text > 0")).union(long)],
     ["two lookups in one frame", () => lookUp(lookUp(long, "a"), "b")],
+    [
+      "a join with many partners",
+      () => {
+        const unique = whole.sparkSql`select id, id % 2 as k, int(string(id)) as v from range(8000)`.dropDuplicates(
+          "id",
+        );
+        const pairs = unique.join(unique.select("k", col("v").as("w")), "k");
+        return pairs.select(expr("if(v = 4000 and w = 4000, raise_error('too far'), v)"));
+      },
+    ],
+    [
+      "a union with an unused column that fails",
+      () => sales.filter(expr("text > 0")).withColumn("text", expr("int(1 / id)")).union(long).select("kind"),
+    ],
   ])("over %s starts before its result is complete", async (_, frameOf) => {
     const { result, warnings } = await collectWarnings(() => loopOver(frameOf(), 1));
     expect(result).toHaveLength(1);
