@@ -27,6 +27,7 @@ import {
   withParts,
 } from "../walk-plan.ts";
 import { chooseShared, numberPlans, type NumberedPlans } from "./equal-plans.ts";
+import { countNeededRows } from "./needed-rows.ts";
 import { canVary } from "./varying-rows.ts";
 
 /** Shares and fences the varying nodes of a plan. Returns the same object if none needs it. */
@@ -37,6 +38,9 @@ export function fixContent(given: ResolvedPlan): ResolvedPlan {
   const repeated = repeatedVaryingNodes(plan);
   const keyOf = (node: ResolvedPlan): unknown => repeated.get(node) ?? node;
   const fenced = new Set(Array.from(filteredDuplicates(plan), keyOf));
+  const needed = new Map<unknown, number>();
+  for (const [node, count] of countNeededRows(plan))
+    needed.set(keyOf(node), Math.max(count, needed.get(keyOf(node)) ?? 0));
   const shared = new Map<number, ResolvedPlan>();
   return foldPlan<ResolvedPlan>(plan, (node, madeOf) => {
     const made = withParts(node, madeOf);
@@ -44,10 +48,20 @@ export function fixContent(given: ResolvedPlan): ResolvedPlan {
       made.kind === "distinct" && fenced.has(keyOf(node)) ? { ...made, isFenced: true } : made;
     const number = repeated.get(node);
     if (number === undefined) return input;
-    const first = shared.get(number) ?? { kind: "shared", id: shared.size + 1, input, schema: node.schema };
+    const first = shared.get(number) ?? {
+      kind: "shared",
+      id: shared.size + 1,
+      input: lowerLimit(input, needed.get(number) ?? Infinity),
+      schema: node.schema,
+    };
     shared.set(number, first);
     return { ...first, schema: node.schema };
   });
+}
+
+/** A shared node may be computed whole, so a shared limit should not exceed what its readers need. */
+function lowerLimit(node: ResolvedPlan, count: number): ResolvedPlan {
+  return node.kind === "limit" && count < (node.count ?? Infinity) ? { ...node, count } : node;
 }
 
 /** Returns the nodes whose rows can vary and that a plan reads more than once. */
