@@ -5,7 +5,7 @@ import type { QueryRun } from "../../frame/session/frame-engine.ts";
 import { numberPlans } from "../../plan/content/equal-plans.ts";
 import { partsToComputeFirst, pushIntoUnions } from "../../plan/content/extra-rows.ts";
 import { isCorrelated } from "../../plan/physical/correlation.ts";
-import { fixTime } from "../../plan/physical/fix-time.ts";
+import { fixTime, readsClock } from "../../plan/physical/fix-time.ts";
 import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { nodesBelow, nodesOf, withParts } from "../../plan/walk-plan.ts";
 import { isMaterialized, mayBeRandom } from "../sql/repeated-plans.ts";
@@ -24,8 +24,7 @@ export class FirstParts {
   /** Fills the tables, if the attempt needs any. Returns the plan that reads them. */
   async compute(given: ResolvedPlan, run: QueryRun): Promise<ResolvedPlan> {
     if (run.attempt?.mayFailLate !== true) return given;
-    const plan = fixTime(pushIntoUnions(given), BigInt(Date.now()) * 1000n);
-    const parts = partsToComputeFirst(plan);
+    const { plan, parts } = splitAtOneTime(pushIntoUnions(given));
     // Each part is a query of its own, so rows that it shares with another one need a table, too.
     const below = parts.includes(plan) ? [] : [...nodesBelow(parts)];
     const shared = below.filter((node) => isMaterialized(node) && !isCorrelated(node));
@@ -52,4 +51,13 @@ export class FirstParts {
     }
     return { kind: "kept", attachment, input, schema: input.schema };
   }
+}
+
+/** Chooses the first parts so that all of the query sees the same current time. */
+function splitAtOneTime(given: ResolvedPlan): { readonly plan: ResolvedPlan; readonly parts: readonly ResolvedPlan[] } {
+  const fixed = fixTime(given, BigInt(Date.now()) * 1000n);
+  if (!nodesOf(fixed).some(readsClock)) return { plan: fixed, parts: partsToComputeFirst(fixed) };
+  // An SQL text reads the engine's clock, so all uses of the time must be in one statement.
+  const parts = partsToComputeFirst(given);
+  return { plan: given, parts: parts.flatMap(nodesOf).some(readsClock) ? [given] : parts };
 }

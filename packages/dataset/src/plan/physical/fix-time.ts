@@ -2,8 +2,8 @@ import { castTo } from "../analyze/resolve-call.ts";
 import { volatilityOf } from "../functions/registry.ts";
 import { constant } from "../functions/term.ts";
 import type { Resolved, ResolvedPlan } from "../resolved-plan.ts";
-import { mapExpression } from "../walk-expression.ts";
-import { foldPlan, mapPlan } from "../walk-plan.ts";
+import { mapExpression, someExpression } from "../walk-expression.ts";
+import { expressionsOf, foldPlan, mapPlan } from "../walk-plan.ts";
 
 /** Replaces functions of the current time by one fixed time, because tasks start at different times. */
 export function fixTime(plan: ResolvedPlan, epochMicros: bigint): ResolvedPlan {
@@ -16,4 +16,13 @@ export function fixTime(plan: ResolvedPlan, epochMicros: bigint): ResolvedPlan {
       ? { ...node, input: fixTime(node.input, epochMicros) }
       : mapPlan(node, madeOf, fix),
   );
+}
+
+const clockWords =
+  /\b(?:(?:now|today|age|ago|transaction_timestamp)"?\s*\(|(?:get_)?current_(?:date|time|local)|localtime)/i;
+
+/** True if a node may use the current time. `fixTime` cannot replace the time in an SQL text of the engine. */
+export function readsClock(node: ResolvedPlan): boolean {
+  if (node.kind === "sql") return clockWords.test(node.parts.join(" "));
+  return expressionsOf(node).some((expression) => someExpression(expression, (one) => volatilityOf(one) === "clock"));
 }

@@ -33,6 +33,7 @@ describe("a loop", () => {
   test.each([
     ["a union with filtered unique rows", () => sales.filter(expr("text > 0")).union(long)],
     ["two lookups in one frame", () => lookUp(lookUp(long, "a"), "b")],
+    ["a text with the time", () => whole.sql`select *, now() as time from ${lookUp(lookUp(long, "a"), "b")}`],
     [
       "a join with many partners",
       () => {
@@ -64,6 +65,23 @@ describe("a loop", () => {
   test("sees one time in the parts that are computed first and in the others", async () => {
     const stamp = (frame: DataFrame): DataFrame => frame.select(expr("string(current_timestamp())").as("time"));
     const times = await loopOver(stamp(sales.filter(expr("text > 0"))).union(stamp(rows)));
+    expect(new Set(times.map((row) => JSON.stringify(row))).size).toBe(1);
+  });
+
+  const stamped = (frame: DataFrame): DataFrame => frame.withColumn("time", expr("current_timestamp()"));
+  const positive = sales.filter(expr("text > 0"));
+
+  test.each([
+    ["a first part", () => stamped(positive).union(stamped(parse(rows.filter(isSale))))],
+    ["the rest", () => stamped(lookUp(lookUp(rows, "a"), "b"))],
+  ])("sees the time of %s in the engine's SQL", async (_, frameOf) => {
+    expect(await loopOver(whole.sql`select * from ${frameOf()} where time <> now()`)).toEqual([]);
+  });
+
+  test("sees one time in two texts of the engine's SQL", async () => {
+    const stamp = (frame: DataFrame): DataFrame => whole.sql`select id, current_timestamp::text as time from ${frame}`;
+    const first = stamp(rows).dropDuplicates("id").filter(expr("time > ''"));
+    const times = await loopOver(first.union(stamp(rows)).select("time"));
     expect(new Set(times.map((row) => JSON.stringify(row))).size).toBe(1);
   });
 });
