@@ -18,6 +18,13 @@ declare class Score {
   points: number;
 }
 
+declare class Total {
+  #private: unknown;
+  cents: number;
+  equals: (other: Total) => boolean;
+  copy: () => Total;
+}
+
 interface Ranked {
   rank(): number;
 }
@@ -54,6 +61,11 @@ test("reductions over other classes accept their public shape", () => {
   const best = (players: Rdd<Player>) => players.reduce((a: Ranked, b: Ranked) => (a.rank() > b.rank() ? a : b));
   expectTypeOf(total).returns.resolves.toEqualTypeOf<{ points: number }>();
   expectTypeOf(best).returns.resolves.toExtend<Ranked>();
+});
+
+test("a reducer may spread an instance whose functions are fields", () => {
+  const sum = (totals: Rdd<Total>) => totals.reduce((a, b) => ({ ...a, cents: a.cents + b.cents }));
+  expectTypeOf(sum).returns.resolves.toExtend<{ cents: number }>();
 });
 
 test("generic helpers reduce values, objects and instances", () => {

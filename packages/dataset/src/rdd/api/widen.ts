@@ -11,7 +11,7 @@ type WidenBoolean<V> = V extends boolean ? boolean : V;
 /**
  * Widens the literals in a value, a tuple or an object. Otherwise `[word, 1] as const` would be a pair whose value can
  * only be 1. Widens one level only, because recursive types have no end. A class with private members stays as it is
- * if its methods take or return instances.
+ * if one of its methods with parameters takes or returns an instance.
  */
 export type Widen<V> = V extends string | number | bigint | boolean
   ? WidenLiteral<V>
@@ -41,7 +41,15 @@ type PublicPart<V> = { [N in keyof V]: V[N] };
 type NeedsClass<V> = PublicPart<V> extends V ? false : { [N in keyof V]-?: MethodNeedsClass<V, V[N]> }[keyof V];
 
 type MethodNeedsClass<V, Method> = Method extends (...args: infer Args) => infer Result
-  ? AcceptsOnlyClass<V, Args[number]> | AcceptsOnlyClass<V, Result>
+  ? OnlyMethodsAccept extends Method
+    ? AcceptsOnlyClass<V, Args[number]> | AcceptsOnlyClass<V, Result>
+    : false
   : false;
+
+/**
+ * A function in a field does not count, because `{ ...instance }` copies it. The compiler compares parameters loosely
+ * only for methods, so this function is assignable to a method with parameters, but not to a field.
+ */
+type OnlyMethodsAccept = (first: never) => never;
 
 type AcceptsOnlyClass<V, Target> = PublicPart<V> extends Target ? false : V extends Target ? true : false;
