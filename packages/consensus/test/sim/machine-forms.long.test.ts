@@ -20,6 +20,11 @@ test("a link with a damaged length breaks, although small messages keep arriving
   expect(violation).toBeUndefined();
 });
 
+test("a simulated machine stores no state after its power cut", async () => {
+  const found = { machineForms: true, losesFiles: true, seed: 117, protocol: "slot-paxos" } as const;
+  expect((await simulateStack(found)).violation).toBeUndefined();
+});
+
 test("the scenario of a run repeats its forms and retries", async () => {
   const { scenario, traceHash } = await simulateStack({ ...options, seed: 7 });
   expect((await replayScenario(scenario)).traceHash).toBe(traceHash);

@@ -79,7 +79,8 @@ test("in process, an accumulator that adds in place keeps the objects that are k
 
 test.each([0, 1])("a sum warns if a task adds a string to it, with %i threads", async (threads) => {
   await using tutti = createContext({ threads });
-  const [sum, text] = [tutti.accumulator(0), tutti.accumulator<unknown>(0, (left, right) => [left, right].join())];
+  const sum = tutti.accumulator(0);
+  const text = tutti.accumulator<unknown>(0, (left, right) => [left, right].join());
   const fields = tutti.parallelize(["1", "2"]);
   expect(await collectWarnings(() => fields.foreach((field) => (text.add(field), sum.add(+field))))).toEqual([]);
   const warnings = await collectWarnings(() => fields.foreach((field) => sum.add(field as never)));
