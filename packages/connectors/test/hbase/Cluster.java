@@ -64,6 +64,10 @@ public class Cluster {
       }
       case "types" -> table.put(rowOfTypes());
       case "bare" -> table.put(new Put(keys[0]).addColumn(FAMILY, new byte[0], 1, Bytes.toBytes("kept")));
+      case "markers" -> {
+        table.put(new Put(keys[0]).addColumn(FAMILY, new byte[0], new byte[0]));
+        table.put(new Put(keys[1]).addColumn(FAMILY, Bytes.toBytes("_tutti"), new byte[0]));
+      }
       case "regions" -> {
         return String.valueOf(admin.getRegions(name).size());
       }

@@ -175,6 +175,15 @@ try {
     match(await command(`cells ${name}`), /\|d\|\|kept\|/);
   });
 
+  await tally.check("rows without values exist with the marker of release 0.1.8, and with that of 0.1.9", async () => {
+    const { name, table } = await createTable([]);
+    await command(`markers ${name} ${hexOf(8)} ${hexOf(9)}`);
+    deepStrictEqual(await tutti.read.from(table).orderBy("id").collect(), [
+      { id: 8n, name: null, amount: null },
+      { id: 9n, name: null, amount: null },
+    ]);
+  });
+
   const task = {
     columns: contractColumns.schema.slice(0, 2),
     signal: new AbortController().signal,

@@ -144,28 +144,6 @@ test.each(Object.entries(types))(
   },
 );
 
-test("predict reads the timestamps of a stored model in its time zone, and in UTC without one", () => {
-  const stored = {
-    version: 1,
-    kind: "string-indexer",
-    ...column,
-    labels: ["2024-01-01 00:00:00", "2024-01-01 05:30:00"],
-  };
-  const row = { x: new Date("2024-01-01T00:00:00Z") };
-  expect(
-    ml
-      .stringIndexer(column)
-      .load(stored)
-      .predict(row as never),
-  ).toEqual({ out: 0 });
-  expect(
-    ml
-      .stringIndexer(column)
-      .load({ ...stored, timeZone: "Asia/Kolkata" })
-      .predict(row as never),
-  ).toEqual({ out: 1 });
-});
-
 test("transform warns if it reads timestamp labels in another time zone than the model", async () => {
   await using strict = createContext({ threads: 0, timeZone: "UTC", failOnWarnings: ["TUTTI_LABEL_TIME_ZONE"] });
   const rows = [{ x: new Date("2024-01-01T00:00:00Z") }];

@@ -5,7 +5,7 @@ import { unpackStored } from "@tutti/testkit";
 import { expect, onTestFinished, test } from "vitest";
 import { decodeSnapshot } from "../../src/cluster/snapshot-chunks.ts";
 import { connectTopics, openTopics } from "../../src/index.ts";
-import { startKafkaServer } from "../../src/server/index.ts";
+import { restoreTopics, startKafkaServer } from "../../src/server/index.ts";
 import { abortWith } from "../idle-topics.ts";
 import { valuesOf } from "../read-all.ts";
 
@@ -51,4 +51,12 @@ test("a snapshot of release 0.1.9 has the start offset of each partition", () =>
   const stored =
     '{"entries":[],"partitions":[{"topic":"t","partition":0,"state":{"nextOffset":2,"producers":[],"open":[],"aborted":[]},"startOffset":1}]}';
   expect(decodeSnapshot([Buffer.from(stored)]).partitions.map(({ startOffset }) => startOffset)).toEqual([1]);
+});
+
+test("a backup of release 0.1.9 is restored without its deleted record", async () => {
+  const backup = await unpack("0.1.9-backup.json", "backup");
+  const directory = `${backup}-restored`;
+  await restoreTopics(backup, { directory });
+  await using topics = await openTopics({ directory, onWarning });
+  expect(await valuesOf(await topics.openTopic("orders"))).toEqual(["kept"]);
 });
