@@ -68,6 +68,13 @@ export async function checkStore(tally: Tally, store: StoreUnderTest): Promise<v
     deepStrictEqual(await tutti.read.from(source).collect(), written);
   });
   if (store.writesOnDriver === true) return;
+  await tally.check("a write that reads its own table does not read its new rows", async () => {
+    await using tutti = createContext({ threads: 1, partitionedPlans: "always", partitionCount: 8 });
+    const { source, sink } = await store.createTable(rows.slice(0, 300));
+    const table = tutti.read.from(source);
+    await table.selectExpr("id + 300 as id", "name", "amount").write.mode("append").to(sink!);
+    strictEqual(await table.count(), 600);
+  });
   await tally.check("a write adds each row once although a worker is killed", () =>
     withWorkers(store, async (tutti, marker) => {
       const { source, sink } = await store.createTable([]);
