@@ -64,3 +64,19 @@ test("an optimistic fit gets a cache if its query may choose other rows of the s
   for (const frame of [all.limit(2), all.dropDuplicates("day"), all.sample(0.5)])
     expect(await withOneContent(frame, reading, (rows) => Promise.resolve(rows === frame))).toBe(false);
 });
+
+test.each([false, true])(
+  "a fit sees one content of a frame whose cache is gone, optimistic: %s",
+  async (isOptimistic) => {
+    const { directory, add } = createTable(`unpersisted ${isOptimistic}`);
+    const frame = tutti.read.parquet(directory).cache();
+    await frame.count();
+    await frame.unpersist();
+    const gain = await withOneContent(frame, { ...reading, isOptimistic }, async (rows) => {
+      const before = await rows.count();
+      add();
+      return (await rows.count()) - before;
+    });
+    expect(gain).toBe(0);
+  },
+);

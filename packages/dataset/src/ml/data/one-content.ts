@@ -6,9 +6,10 @@ import type { DataFrame } from "../../frame/data-frame.ts";
 import { planOf } from "../../frame/frame-plan.ts";
 import { canVary } from "../../plan/content/varying-rows.ts";
 import { volatilityOf } from "../../plan/functions/registry.ts";
+import { partsWithCached } from "../../plan/plan-traits.ts";
 import type { Resolved, ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { someExpression } from "../../plan/walk-expression.ts";
-import { expressionsOf, partsOf } from "../../plan/walk-plan.ts";
+import { expressionsOf } from "../../plan/walk-plan.ts";
 import type { FitOptions } from "../stage.ts";
 import { applySteps, chainFor } from "../steps/step-chain.ts";
 
@@ -67,7 +68,7 @@ async function changingPathsOf(frame: DataFrame, signal: FitOptions["signal"]): 
       if (format !== "parquet" || source !== undefined || session.host.isOnSpark === true) return undefined;
       paths.push(...own);
     }
-    for (const part of partsOf(node)) nodes.add(part);
+    for (const part of partsWithCached(node)) nodes.add(part);
   }
   const choosesRows = [...nodes].some((node) => node.kind === "sample" || canVary(node));
   return paths.length > 0 && choosesRows ? undefined : paths;
