@@ -182,7 +182,7 @@ function rddMembers(host: RddHost, executor: JobRunner): Omit<Members, keyof Fra
     accumulator<T>(zero: T, merge?: (left: T, right: T) => T) {
       if (merge !== undefined) checkFunction("accumulator", merge);
       const add = (left: unknown, right: unknown): unknown => (left as number) + (right as number);
-      const isSum = merge === undefined && typeof zero === "number";
+      const isSum = merge === undefined && (typeof zero === "number" || typeof zero === "bigint");
       const state = { total: zero, merge: (merge as typeof add | undefined) ?? add, isSum };
       return createAccumulator<T>(host.newKey(), state, host.accumulators);
     },

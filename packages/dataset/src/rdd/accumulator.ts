@@ -33,7 +33,7 @@ export interface Accumulator<T> {
 interface AccumulatorState {
   total: unknown;
   readonly merge: (left: unknown, right: unknown) => unknown;
-  /** True if the program has given a number and no `merge`. */
+  /** True if the program has given a number or a bigint, and no `merge`. */
   readonly isSum: boolean;
 }
 
