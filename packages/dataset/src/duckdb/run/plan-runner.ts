@@ -15,7 +15,7 @@ import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { isBlocking, rowsMaxOf } from "../../plan/row-bound.ts";
 import { volatilityOf } from "../../plan/functions/registry.ts";
 import { someExpression } from "../../plan/walk-expression.ts";
-import { expressionsOf } from "../../plan/walk-plan.ts";
+import { expressionsOf, subqueriesOf } from "../../plan/walk-plan.ts";
 import type { EngineConnection } from "../connection/engine-connection.ts";
 import { jsFunctionsOf } from "../connection/js-plan-functions.ts";
 import { admission } from "../connection/admission.ts";
@@ -71,8 +71,9 @@ export class PlanRunner {
     try {
       const rowsMax = rowsMaxOf(plan, (id) => run.local.get(id)?.rowCount ?? run.keptRowCount?.(id));
       if (ContextWarnings.failsOnData) await this.#checkFiles();
+      const firstRowCount = firstRowCountOf(plan);
       // The first rows of a file do not wait for a probe of all. Such a query can run again if it meets damage.
-      if (rowsMax >= streamedRowsMin || !isStartOfScan(plan)) await this.#probeFiles();
+      await this.#probeFiles({ firstRowCount, mayRepeat: rowsMax < streamedRowsMin && firstRowCount < Infinity });
       const physical = await stages?.cut(plan, run);
       const isSmallCache = rowsMax <= rowGroupRows && dataSourcesOf(plan).every(({ kind }) => kind === "kept");
       // A whole result can restart, so it need not wait for pinned calls.
@@ -189,14 +190,16 @@ export class PlanRunner {
    * Finds the files that need a copy, because a query cannot run again after its first rows. True if there are new
    * ones.
    */
-  async #probeFiles(): Promise<boolean> {
+  async #probeFiles({ firstRowCount = Infinity, mayRepeat = false } = {}): Promise<boolean> {
     const { host, scans } = this.#tools;
-    const probed = scansIn(this.#plan).filter(needsProbe);
+    // The engine misreads lines without an error, so no second run would correct them.
+    const probed = scansIn(this.#plan).filter((scan) => (mayRepeat ? scan.format === "text" : needsProbe(scan)));
     if (probed.length === 0) return false;
     return await host.withConnection(async (engine) => {
+      const options = { ...transferOptionsOf(this.#run), engine, firstRowCount };
       let hasLearned = false;
       for (const scan of probed) {
-        while ((await (await host.find(scan, engine)).probe?.({ ...transferOptionsOf(this.#run), engine })) === true) {
+        while ((await (await host.find(scan, engine)).probe?.(options)) === true) {
           hasLearned = true;
           scans.clear();
         }
@@ -248,11 +251,15 @@ export class PlanRunner {
   }
 }
 
-function isStartOfScan(plan: ResolvedPlan): boolean {
-  return (
-    plan.kind === "scan" ||
-    ((plan.kind === "project" || (plan.kind === "limit" && endsAtLimit(plan))) && isStartOfScan(plan.input))
-  );
+/** Returns how many rows a plan reads from the start of its only scan. Infinity: it may read others. */
+function firstRowCountOf(plan: ResolvedPlan): number {
+  if (plan.kind === "project" && subqueriesOf(plan).length === 0) return firstRowCountOf(plan.input);
+  const isStart = plan.kind === "limit" && endsAtLimit(plan) && hasRowsOfScan(plan.input);
+  return isStart ? plan.offset + (plan.count ?? Infinity) : Infinity;
+}
+
+function hasRowsOfScan(plan: ResolvedPlan): boolean {
+  return plan.kind === "scan" || (plan.kind === "project" && hasRowsOfScan(plan.input));
 }
 
 /**

@@ -94,6 +94,11 @@ export interface ColumnFetchOptions extends SourceFetchOptions {
   readonly engine: EngineConnection;
 }
 
+export interface ProbeOptions extends ColumnFetchOptions {
+  /** The query reads only this many rows from the start of the scan. Infinity: it may read any. */
+  readonly firstRowCount: number;
+}
+
 /** Downloads or writes the sources of the files that a query reads, and returns those files. */
 export async function fetchSources<File extends ScanFile>(
   all: readonly File[],
@@ -169,7 +174,7 @@ export interface FoundFormat {
    * Reads the files to find those that need a copy. True if it has learned of one, so that the scan must be found
    * again.
    */
-  readonly probe?: ((options: ColumnFetchOptions) => Promise<boolean>) | undefined;
+  readonly probe?: ((options: ProbeOptions) => Promise<boolean>) | undefined;
   /** The files with the sources that the engine reads. Only for formats that have modes. */
   readonly opened?: readonly ScanFile[];
 }

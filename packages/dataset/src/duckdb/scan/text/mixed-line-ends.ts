@@ -1,9 +1,11 @@
 // The engine expects the first line end of a file everywhere. At another one it may add an empty line, or lose a
 // character.
+import { DatasetError } from "../../../base/dataset-error.ts";
 import { isCompressed, transientContentOf } from "../../../formats/compression/decompressed.ts";
 import type { TextSample } from "../../../formats/text/text-sample.ts";
 import { fetchChecked, type LineFile } from "../line-bytes.ts";
-import { fetchSources, type FoundFormat } from "../scan-format.ts";
+import { badRowOf } from "../read-error.ts";
+import { fetchSources, type FoundFormat, type ProbeOptions } from "../scan-format.ts";
 import type { TextCopies } from "../text-copies.ts";
 
 const lf = 0x0a;
@@ -12,6 +14,8 @@ const cr = 0x0d;
 export interface TextFile extends LineFile {
   /** True if a part of the file that its sample does not show may have other line ends. */
   readonly isUnclear: boolean;
+  /** The line feeds in its sample. The file has at least that many lines. */
+  readonly sampledLineCount: number;
 }
 
 export function hasMixedLineEnds({ text, reachesEnd }: TextSample): boolean {
@@ -19,33 +23,64 @@ export function hasMixedLineEnds({ text, reachesEnd }: TextSample): boolean {
   return whole.includes("\r") && new Set(whole.match(/\r\n?|\n/g)).size > 1;
 }
 
-/** Returns the checks of text files. They decompress a file only once. */
+export function countLineFeeds(content: string | Buffer): number {
+  let count = 0;
+  for (let at = content.indexOf("\n"); at >= 0; at = content.indexOf("\n", at + 1)) count += 1;
+  return count;
+}
+
+/** Returns the checks of text files. They decompress an intact file only once. */
 export function textChecks(files: readonly TextFile[], copies: TextCopies): Pick<FoundFormat, "fetch" | "probe"> {
   const unclear = new Set<LineFile>(files.filter(({ isUnclear }) => isUnclear));
   let hasMixed = false;
   async function* watch(file: LineFile, content: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
     const search = new LineEndSearch();
-    let isMixed = false;
     for await (const chunk of content) {
-      isMixed ||= unclear.has(file) && search.findsOther(chunk);
+      if (unclear.has(file) && search.findsOther(chunk)) {
+        copies.learn(file.path, "mixedLineEnds");
+        hasMixed = true;
+        unclear.delete(file);
+      }
       yield chunk;
     }
-    if (isMixed) copies.learn(file.path, "mixedLineEnds");
-    hasMixed ||= isMixed;
     unclear.delete(file);
+  }
+  /** Searches until it has passed this many lines, and returns how many it has seen. */
+  async function searchLines(file: LineFile, wanted: number, options: ProbeOptions): Promise<number> {
+    let lineCount = 0;
+    for (const { source } of await fetchSources([file], options)) {
+      try {
+        for await (const chunk of watch(file, transientContentOf(source))) {
+          options.signal?.throwIfAborted();
+          if (wanted < Infinity) lineCount += countLineFeeds(chunk);
+          if (lineCount > wanted || !unclear.has(file)) break;
+        }
+      } catch (thrown) {
+        if (!isCompressed(source)) throw thrown;
+        ignoreDamage(thrown);
+        unclear.delete(file);
+      }
+    }
+    return lineCount;
   }
   const fetch = fetchChecked(files, watch);
   return {
     fetch,
     async probe(options) {
-      for (const file of await fetchSources([...unclear], options)) {
-        if (isCompressed(file.source)) continue;
-        for await (const _chunk of watch(file, transientContentOf(file.source))) options.signal?.throwIfAborted();
+      let wanted = options.firstRowCount;
+      if (wanted === Infinity && unclear.size > 0) await fetch([], { ...options, readsAll: true }).catch(ignoreDamage);
+      for (const file of files) {
+        if (file.sampledLineCount > wanted) break;
+        wanted -= unclear.has(file) ? await searchLines(file, wanted, options) : file.sampledLineCount;
       }
-      if (unclear.size > 0) await fetch([], { ...options, readsAll: true });
       return hasMixed;
     },
   };
+}
+
+/** A query may take the rows before the damage of a file. One that reads further meets the error again. */
+function ignoreDamage(thrown: unknown): void {
+  if (!(thrown instanceof DatasetError) || thrown.code !== "unreadable" || badRowOf(thrown) !== undefined) throw thrown;
 }
 
 class LineEndSearch {

@@ -5,7 +5,7 @@ import type { ScanNode } from "../../../plan/plan-node.ts";
 import { readSample } from "../../../formats/text/text-sample.ts";
 import { lineBytesOf, lineOptions } from "../line-bytes.ts";
 import { fileList, formatOfFiles, type FoundFormat, type ScanFile, type ScanTools } from "../scan-format.ts";
-import { hasMixedLineEnds, textChecks, type TextFile } from "./mixed-line-ends.ts";
+import { countLineFeeds, hasMixedLineEnds, textChecks, type TextFile } from "./mixed-line-ends.ts";
 
 /** Unicode keeps this code point for programs, so that no text has it. */
 const noSeparator = "\u{10ffff}";
@@ -31,7 +31,8 @@ export async function findText(
       : { ...file, ...(await copies.copyOf(file, { encoding: sample.encoding, lineEndsOutside })) };
     const lineBytes = await lineBytesOf(file, { copies, signal });
     if (lineBytes !== undefined) lineBytesMax = Math.max(lineBytesMax ?? 0, lineBytes);
-    looked.push({ ...own, lineBytesMax: lineBytes, isUnclear: !isMixed && !sample.reachesEnd });
+    const isUnclear = !isMixed && !sample.reachesEnd;
+    looked.push({ ...own, lineBytesMax: lineBytes, isUnclear, sampledLineCount: countLineFeeds(sample.text) });
   }
   const options = [
     "auto_detect = false",
