@@ -3,7 +3,8 @@ import { expect, test } from "vitest";
 import { stringIndexer } from "../../src/ml/index.ts";
 
 // Release 0.1.9 has fitted it in Asia/Kolkata. The labels are midnight and 05:30 of one day.
-const stored = JSON.parse(readFileSync(new URL("labels-with-time-zone.json", import.meta.url), "utf8"));
+const sample = new URL("labels-with-time-zone.json", import.meta.url);
+const stored = JSON.parse(readFileSync(sample, "utf8")) as Record<string, unknown>;
 const indexer = stringIndexer({ column: "x", output: "out" });
 const row = { x: new Date("2024-01-01T00:00:00Z") } as never;
 
