@@ -89,6 +89,6 @@ test.each([0, 1])("a sum warns if a task adds a string to it, with %i threads", 
 
 test("a sum of bigints warns if a task adds a string to it", async () => {
   await using tutti = createContext({ failOnWarnings: ["TUTTI_CONCATENATED_SUM"] });
-  const sum = tutti.accumulator(0n);
+  const sum = tutti.accumulator(0n as never);
   await expect(tutti.parallelize(["1"]).foreach((field) => sum.add(field as never))).rejects.toThrow("concatenated");
 });
