@@ -8,6 +8,7 @@ import { fileURLToPath } from "node:url";
 import {
   col,
   createContext,
+  expr,
   t,
   udf,
   type AnyTableSource,
@@ -72,7 +73,7 @@ export async function checkStore(tally: Tally, store: StoreUnderTest): Promise<v
     await using tutti = createContext({ threads: 1, partitionedPlans: "always", partitionCount: 8 });
     const { source, sink } = await store.createTable(rows.slice(0, 300));
     const table = tutti.read.from(source);
-    await table.selectExpr("id + 300 as id", "name", "amount").write.mode("append").to(sink!);
+    await table.withColumn("id", expr("id + 300")).write.mode("append").to(sink!);
     strictEqual(await table.count(), 600);
   });
   await tally.check("a write adds each row once although a worker is killed", () =>
