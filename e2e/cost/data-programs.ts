@@ -204,6 +204,10 @@ export const dataPrograms: Readonly<Record<string, Program>> = {
   "top rows: the newest ten, in SQL with a condition": onOrders(
     (orders, tutti) => tutti.sql`SELECT * FROM ${orders} WHERE shop > 10 ORDER BY id DESC LIMIT 10`,
   ),
+  "top rows: a later page": onOrders((orders, _, { col }) => orders.orderBy(col("id").desc()).offset(200).limit(20)),
+  "top rows: an inserted limit around a query of WITH": onOrders(
+    (orders, tutti) => tutti.sql`WITH o AS (FROM ${orders} WHERE shop > 10) FROM o ORDER BY id DESC LIMIT ${10}`,
+  ),
   "top rows: the latest of each key": onOrders(
     (orders, tutti) =>
       tutti.sql`SELECT * FROM ${orders} QUALIFY row_number() OVER (PARTITION BY shop ORDER BY amount DESC) = 1`,

@@ -4,12 +4,18 @@ import { narrowed } from "../../plan/rewrites/nodes.ts";
 import type { Schema } from "../../plan/data-type.ts";
 import type { ResolvedPlan, ResolvedSortKey } from "../../plan/resolved-plan.ts";
 
+/** The rows that a limit takes. */
+export interface Page {
+  /** Includes the rows that an offset skips. */
+  readonly count: number;
+  readonly offset: number;
+}
+
 /** A query needs only the first rows of each partition. Columns are positions in its input. */
-export interface TopRows extends Pick<ResolvedSortKey, "direction" | "nulls"> {
+export interface TopRows extends Page, Pick<ResolvedSortKey, "direction" | "nulls"> {
   /** The first sort key. */
   readonly key: number;
   readonly partitionBy: readonly number[];
-  readonly count: number;
 }
 
 /** True if the engine compares the keys as it sorts and groups them. */

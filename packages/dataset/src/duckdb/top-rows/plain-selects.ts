@@ -1,13 +1,22 @@
 // Finds the parts of an SQL text that only filter the rows of one frame, and compute values for each of them.
 import type { EngineToken } from "../../frame/sql/engine-tokens.ts";
+import type { Schema } from "../../plan/data-type.ts";
 import type { ResolvedPlan, TextPlan } from "../../plan/resolved-plan.ts";
 import { inputsOf } from "../../plan/walk-plan.ts";
-import { childOf, childrenOf, functionNameOf, lower, nodesBelow, type SyntaxNode } from "../connection/sql-syntax.ts";
+import { childOf, childrenOf, lower, nodesBelow, type SyntaxNode } from "../connection/sql-syntax.ts";
 import { inputNamesOf } from "../connection/text-flow.ts";
 import type { ParsedQuery, Span } from "../dialect/parsed-query.ts";
-
-/** Functions that change the number of rows, or that may return another value in each call. */
-export const unrepeatableName: RegExp = /unnest|unlist|generate_subscripts|_to_table|rand|uuid|shuffle|nextval/;
+import {
+  commonTablesNamed,
+  copiesColumn,
+  hidesColumn,
+  integerOf,
+  isPlainTable,
+  keepsRows,
+  pathIn,
+  usesOf,
+  windowsOf,
+} from "./select-syntax.ts";
 
 /** A `SELECT` that reads one frame, which the text reads nowhere else. It may have windows, a sort and a limit. */
 export class PlainSelect {
@@ -32,20 +41,25 @@ export class PlainSelect {
     this.node = node;
     this.inputIndex = inputIndex;
     this.input = inputsOf(query.plan)[inputIndex] as ResolvedPlan;
-    this.windows = ownNodesOf(node).filter((one) => one["class"] === "WINDOW");
+    this.windows = windowsOf(node);
     this.#query = query;
   }
 
   /** Returns the position of the column that an expression names. undefined: it is something else. */
   columnOf(expression: SyntaxNode): number | undefined {
-    const [name, ...fields] = this.#pathOf(expression);
+    const [name, ...fields] = pathIn(this.node, expression);
     return name === undefined || fields.length > 0 ? undefined : this.#positionOf(name);
   }
 
   /** Returns the column of the frame that the result has under this name. undefined: it may be computed. */
   copiedColumn(name: string): number | undefined {
-    const isCopy = (item: SyntaxNode): boolean => item["class"] === "STAR" || this.#pathOf(item).join() === lower(name);
-    return childrenOf(this.node, "select_list").some(isCopy) ? this.#positionOf(lower(name)) : undefined;
+    return copiesColumn(this.node, lower(name)) ? this.#storedPositionOf(lower(name)) : undefined;
+  }
+
+  /** True if a result with this schema has exactly the columns of the frame. */
+  copiesAll(schema: Schema): boolean {
+    const [first, ...others] = childrenOf(this.node, "select_list");
+    return first?.["class"] === "STAR" && others.length === 0 && schema.length === this.input.schema.length;
   }
 
   /** Returns the selected item that a key of `ORDER BY` names by its position or its alias, or else the key itself. */
@@ -57,7 +71,9 @@ export class PlainSelect {
       return (hasStar ? undefined : items[position - 1]) ?? key;
     }
     const name = key["class"] === "COLUMN_REF" ? lower(String(key["column_names"])) : undefined;
-    const [named, ...others] = items.filter((item) => (lower(item["alias"]) || this.#pathOf(item).at(-1)) === name);
+    const [named, ...others] = items.filter(
+      (item) => (lower(item["alias"]) || pathIn(this.node, item).at(-1)) === name,
+    );
     const isInStar =
       items.some((item) => item["class"] === "STAR") && this.input.schema.some((field) => lower(field.name) === name);
     // The name of a selected field is no alias.
@@ -109,7 +125,7 @@ export class PlainSelect {
    * item, no alias hides a column.
    */
   #readsInput(name: SyntaxNode, isInItem: boolean): boolean {
-    const [column = "", field] = this.#pathOf(name);
+    const [column = "", field] = pathIn(this.node, name);
     const type = this.input.schema[(isInItem ? this.#storedPositionOf(column) : this.#positionOf(column)) ?? -1]?.type;
     if (type === undefined || field === undefined) return type !== undefined;
     return type.kind === "struct" && type.fields.some((one) => lower(one.name) === field);
@@ -155,20 +171,8 @@ export class PlainSelect {
     return spanOfTokens(own.at(-1)?.text === "as" ? own.slice(0, -1) : own);
   }
 
-  /** Returns the name of a column and of its fields, without the table's. Empty: the expression is not a name. */
-  #pathOf(expression: SyntaxNode): readonly string[] {
-    if (expression["class"] !== "COLUMN_REF") return [];
-    const names = (expression["column_names"] as readonly string[]).map(lower);
-    const table = childOf(this.node, "from_table");
-    const isQualified = names.length > 1 && names[0] === lower(table["alias"] || table["table_name"]);
-    return isQualified ? names.slice(1) : names;
-  }
-
-  /** An alias, or a selected field of a struct, may hide a column. */
   #positionOf(name: string): number | undefined {
-    const hides = (item: SyntaxNode): boolean =>
-      lower(item["alias"]) === name || this.#pathOf(item).slice(1).at(-1) === name;
-    return childrenOf(this.node, "select_list").some(hides) ? undefined : this.#storedPositionOf(name);
+    return hidesColumn(this.node, name) ? undefined : this.#storedPositionOf(name);
   }
 
   #storedPositionOf(name: string): number | undefined {
@@ -184,52 +188,4 @@ const itemBound = /^(?:,|select|all|from|where|order|by|asc|ascending|desc|desce
 function spanOfTokens(tokens: readonly EngineToken[]): Span | undefined {
   const [first] = tokens;
   return first && { start: first.start, end: (tokens.at(-1) ?? first).end };
-}
-
-/** NaN: the node is no integer. */
-export function integerOf(node: SyntaxNode): number {
-  const { kind, text } = childOf(node, "literal");
-  return node["class"] === "CONSTANT" && kind === "INTEGER" ? Number(text) : NaN;
-}
-
-export function isPlainTable(table: SyntaxNode): boolean {
-  return table["type"] === "BASE_TABLE" && !table["schema_name"] && hasAllRowsAndNames(table);
-}
-
-export function hasAllRowsAndNames(table: SyntaxNode): boolean {
-  return table["sample"] === null && childrenOf(table, "column_name_alias").length === 0;
-}
-
-export function usesOf(name: string, { nodes }: ParsedQuery): readonly SyntaxNode[] {
-  return nodes.filter((node) => node["type"] === "BASE_TABLE" && lower(node["table_name"]) === name);
-}
-
-/** Returns the queries of `WITH` that have a name. */
-export function commonTablesNamed(name: string, { nodes }: ParsedQuery): readonly SyntaxNode[] {
-  return nodes
-    .flatMap((node) => childrenOf(childOf(node, "cte_map"), "map"))
-    .filter((entry) => lower(entry["key"]) === name)
-    .map((entry) => childOf(entry, "value"));
-}
-
-function ownNodesOf({ from_table: _from, cte_map: _tables, ...clauses }: SyntaxNode): readonly SyntaxNode[] {
-  return nodesBelow([clauses]);
-}
-
-/** Aggregates need no check, because a query without groups cannot have them beside a column. */
-function keepsRows(select: SyntaxNode): boolean {
-  const groups = childrenOf(select, "group_sets").length > 0 || select["aggregate_handling"] !== "STANDARD_HANDLING";
-  if (groups || select["having"] !== null || select["sample"] !== null) return false;
-  return !ownNodesOf(select).some(
-    (node) =>
-      node["class"] === "SUBQUERY" ||
-      node["type"] === "DISTINCT_MODIFIER" ||
-      (node["class"] === "STAR" && changesColumns(node)) ||
-      unrepeatableName.test(functionNameOf(node)),
-  );
-}
-
-function changesColumns(star: SyntaxNode): boolean {
-  const changes = [...childrenOf(star, "replace_list"), ...childrenOf(star, "rename_list")];
-  return star["columns"] === true || Boolean(star["relation_name"]) || changes.length > 0;
 }

@@ -17,10 +17,11 @@ import {
   lastRowsFirst,
   rowsUpToLastKey,
   rowsUpToLastKeys,
+  type Page,
   type TopRows,
 } from "./candidate-rows.ts";
 import { PlainSelect } from "./plain-selects.ts";
-import { rankedRowsOf, topRowsOf } from "./text-top-rows.ts";
+import { rankedRowsOf, topRowsOf, type LimitedText } from "./text-top-rows.ts";
 
 export interface TopRowTools {
   /** True for a scan that is worth reading twice. The result is right for any scan. */
@@ -34,8 +35,8 @@ export interface TopRowTools {
 
 /** More rows are spread over most pages of a file. */
 const countMax = 50;
-/** A second scan saves nothing if the key is most of a row. */
-const columnCountMin = 3;
+/** A second scan of a cache saves nothing if the key is most of a row. */
+const cachedColumnCountMin = 3;
 const scanBytesMin = 4 * 1024 * 1024;
 /** Opening smaller files takes longer than decoding them. */
 const fileBytesMin = 256 * 1024;
@@ -67,7 +68,7 @@ export function withTopRowsOnly(plan: ResolvedPlan, connection: EngineConnection
 export async function withTopRowShortcuts(plan: ResolvedPlan, tools: TopRowTools): Promise<ResolvedPlan> {
   const nodes = nodesOf(plan);
   const mayAsk = (node: ResolvedPlan): boolean =>
-    node.kind === "limit" || (node.kind === "sql" && /\b(?:limit|row_number)\b/i.test(node.parts.join(" ")));
+    node.kind === "limit" || (node.kind === "sql" && /\b(?:limit|fetch|row_number)\b/i.test(node.parts.join(" ")));
   if (!nodes.some(mayAsk) || !nodes.some((node) => isLargeLeaf(node, tools))) return plan;
   const queries = new Map<ResolvedPlan, ParsedQuery>();
   for (const node of nodes)
@@ -77,48 +78,71 @@ export async function withTopRowShortcuts(plan: ResolvedPlan, tools: TopRowTools
 }
 
 class Shortcuts {
-  readonly #queries: ReadonlyMap<ResolvedPlan, ParsedQuery>;
+  readonly #queries: Map<ResolvedPlan, ParsedQuery>;
   readonly #tools: TopRowTools;
 
-  constructor(queries: ReadonlyMap<ResolvedPlan, ParsedQuery>, tools: TopRowTools) {
+  constructor(queries: Map<ResolvedPlan, ParsedQuery>, tools: TopRowTools) {
     this.#queries = queries;
     this.#tools = tools;
   }
 
   /** undefined: the node does not ask for the top rows of a large table. */
   apply(node: ResolvedPlan): ResolvedPlan | undefined {
-    if (node.kind === "sql") return this.#applyToText(node);
-    if (node.kind !== "limit" || node.input.kind !== "sort" || node.count === undefined) return undefined;
-    const { input: sort } = node;
+    if (node.kind === "sql") return this.#applyToText(node, undefined);
+    if (node.kind !== "limit" || node.count === undefined) return undefined;
+    const page = { count: node.offset + node.count, offset: node.offset };
+    const sort = this.#withSortLast(node.input);
+    let input: ResolvedPlan | undefined;
+    if (sort !== undefined) input = this.#applyToSort(sort, page);
+    else if (node.input.kind === "sql") input = this.#applyToText(node.input, page);
+    return input && { ...node, input };
+  }
+
+  /** Moves the filters after a sort before it. undefined: the plan does not end with a sort and filters. */
+  #withSortLast(plan: ResolvedPlan): PlanOf<"sort"> | undefined {
+    if (plan.kind === "sort") return plan;
+    if (!isRowWise(plan)) return undefined;
+    if (plan.kind === "filter") {
+      const sort = this.#withSortLast(plan.input);
+      return sort && { ...sort, schema: plan.schema, input: { ...plan, input: sort.input } };
+    }
+    const select = this.#selectOf(plan);
+    const sort = select?.copiesAll(plan.schema) === true ? this.#withSortLast(select.input) : undefined;
+    if (select === undefined || sort === undefined) return undefined;
+    const input = withInput(plan, select, narrowed(sort.input, sort.schema)) as TextPlan;
+    this.#queries.set(input, new ParsedQuery(input, (this.#queries.get(plan) as ParsedQuery).nodes));
+    return { ...sort, schema: plan.schema, input };
+  }
+
+  #applyToSort(sort: PlanOf<"sort">, page: Page): ResolvedPlan | undefined {
     const [first] = sort.keys;
     if (first === undefined || !isRowWise(sort)) return undefined;
     const { input: key, direction, nulls } = first;
-    const top = { direction, nulls, partitionBy: [], count: node.offset + node.count };
+    const top = { direction, nulls, partitionBy: [], ...page };
     let input: ResolvedPlan | undefined;
     if (this.#tools.isTopOnly === true)
       input = this.#isRepeatable(sort.input) ? this.#belowProjections(top, sort.input, key) : undefined;
     else if (key.kind === "column") input = this.#candidatesOf({ ...top, key: key.index }, sort.input, sort.input);
-    return input && { ...node, input: { ...sort, input } };
+    return input && { ...sort, input };
   }
 
-  #applyToText(text: TextPlan): ResolvedPlan | undefined {
+  #applyToText(text: TextPlan, page: Page | undefined): ResolvedPlan | undefined {
     const query = this.#queries.get(text) as ParsedQuery;
     if (!isRowWise(text)) return undefined;
     for (const node of query.nodes) {
       const select = PlainSelect.of(node, query);
-      const rows = select && this.#candidatesOfText(select, query);
+      const rows = select && this.#candidatesOfText(select, { query, page });
       if (rows !== undefined && select !== undefined) return withInput(text, select, rows);
     }
     return undefined;
   }
 
-  #candidatesOfText(select: PlainSelect, query: ParsedQuery): ResolvedPlan | undefined {
-    const top = topRowsOf(select, query);
+  #candidatesOfText(select: PlainSelect, text: LimitedText): ResolvedPlan | undefined {
+    const top = topRowsOf(select, text);
     const ranked = top && select.filteredRows();
     const rows = ranked && this.#candidatesOf(top, select.input, ranked);
-    return (
-      rows ?? (this.#tools.isTopOnly === true && this.#isRepeatable(select.input) ? rankedRowsOf(select) : undefined)
-    );
+    if (rows !== undefined || this.#tools.isTopOnly !== true) return rows;
+    return this.#isRepeatable(select.input) ? rankedRowsOf(select, text) : undefined;
   }
 
   #isRepeatable(plan: ResolvedPlan): boolean {
@@ -134,10 +158,11 @@ class Shortcuts {
       const key = columnsOf(rows.schema)[top.key] as Resolved;
       return rows === ranked ? this.#belowProjections(top, rows, key) : rowsUpToLastKey(top, { rows, ranked });
     }
-    const gains = top.count <= countMax && rows.schema.length >= columnCountMin;
-    if (leaf.kind === "scan") return gains ? rowsUpToLastKey(top, { rows, ranked }) : undefined;
-    const cache = this.#tools.cacheOf(leaf.attachment);
-    if (cache === undefined || top.count > lastRowCount) return undefined;
+    const columnCountMin = leaf.kind === "scan" ? 2 : cachedColumnCountMin;
+    const gains = top.count - top.offset <= countMax && rows.schema.length >= columnCountMin;
+    const cache = leaf.kind === "kept" ? this.#tools.cacheOf(leaf.attachment) : undefined;
+    if (cache === undefined || top.count > lastRowCount)
+      return gains ? rowsUpToLastKey(top, { rows, ranked }) : undefined;
     const reordered = lastRowsFirst(cache.table, cache.rowCount, leaf.schema);
     const lastFirst = (plan: ResolvedPlan): ResolvedPlan =>
       foldPlan<ResolvedPlan>(plan, (node, madeOf) => (node === leaf ? reordered : withParts(node, madeOf)));

@@ -1,6 +1,6 @@
 import { scratchFolder } from "@tutti/testkit";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { unrepeatableName } from "../../../src/duckdb/top-rows/plain-selects.ts";
+import { unrepeatableName } from "../../../src/duckdb/top-rows/select-syntax.ts";
 import { col, createContext, expr, rand, t, udf, type DataFrame } from "../../../src/index.ts";
 import { engineRows } from "../../plan/engine/engine-settings.ts";
 
@@ -35,6 +35,42 @@ const queries: [string, (table: DataFrame) => DataFrame, number[]][] = [
   ["a position", (table) => tutti.sql`select note, shop, id from ${table} order by 3 desc limit 2`, newest],
   ["an alias", (table) => tutti.sql`select id, note, "at" as shop from ${table} order by shop desc limit 2`, newest],
   ["an alias beside a star", (table) => tutti.sql`select *, id as n from ${table} order by n desc limit 2`, newest],
+  ["a later page", (table) => table.orderBy(col("id").desc()).offset(3000).limit(2), [246_999, 246_998]],
+  ["a page behind NULL", (table) => table.orderBy("at").offset(60).limit(2), [60, 61]],
+  ["a page behind the end", (table) => table.filter("id < 70").orderBy("at").offset(80).limit(2), []],
+  ["two columns", (table) => table.select("id", "note").orderBy(col("id").desc()).limit(2), newest],
+  ["a filter after the sort", (table) => table.orderBy(col("id").desc()).filter(col("shop").eq(1)).limit(1), [249_997]],
+  [
+    "filters in the engine's SQL after the sort",
+    (table) => table.orderBy(col("id").desc()).filter("shop = 1").filter("id % 2 = 0").limit(1),
+    [249_994],
+  ],
+  [
+    "an inserted limit and offset",
+    (table) => tutti.sql`select * from ${table} order by id desc limit ${2} offset ${60n}`,
+    [249_939, 249_938],
+  ],
+  ["a limit after a sorted text", (table) => tutti.sql`select * from ${table} order by id desc`.limit(2), newest],
+  ["FETCH", (table) => tutti.sql`select o.* from ${table} o order by o.id desc fetch first 2 rows only`, newest],
+  [
+    "a subquery",
+    (table) => tutti.sql`from (select *, upper(note) from ${table} where shop = 1) s order by s.id desc limit 1`,
+    [249_997],
+  ],
+  [
+    "a chain of WITH",
+    (table) =>
+      tutti.sql`with a as (from ${table} where shop = 1), b as (select id, note from a) from b order by id desc`.limit(
+        1,
+      ),
+    [249_997],
+  ],
+  [
+    "an inserted bound of QUALIFY",
+    (table) =>
+      tutti.sql`from ${table} where shop = 0 qualify row_number() over (partition by shop order by id) <= ${1}`,
+    [0],
+  ],
   [
     "QUALIFY",
     (table) => tutti.sql(`from :table where shop <> 1 qualify ${latest} = 1 order by id desc`, { table }),
@@ -59,6 +95,24 @@ test.each(queries)("top rows by %s are the same in a large cache", async (_, que
 
 test("a sort with a limit reads the last rows of a large cache first", async () => {
   expect(await cache.orderBy(col("id").desc()).limit(2).explain({ analyze: true })).toContain("rowid");
+});
+
+test.each<[string, number[]]>([
+  ["from (from :table) where shop = 1 order by id desc limit 1", [249_997]],
+  ["select -id as id from (from :table) order by id desc limit 1", [0]],
+  ["from (select -id as id, note, shop from :table) order by id desc limit 1", [0]],
+  ["select * replace (-id as id) from (from :table) order by id desc limit 1", [0]],
+  ["select count(*) over () as id from (from :table) order by shop limit 1", [250_000]],
+  ["select distinct shop as id, shop from (from :table) order by shop desc limit 2", [2, 1]],
+  ["from (from (from :table) offset 249998) order by id limit 1", [249_998]],
+  ["with a as (from :table) select (select count(*) from a) as id from a order by shop limit 1", [250_000]],
+])("in `%s`, the outer query gets all rows that it needs", async (text, ids) => {
+  expect(await idsOf(tutti.sql(text, { table: orders() }))).toEqual(ids);
+});
+
+test("a limit after a text applies only to its outermost sort", async () => {
+  const total = tutti.sql`select count(*) as id from (from ${orders()} order by id desc)`;
+  expect(await idsOf(total.limit(2))).toEqual([250_000]);
 });
 
 test("a condition may read an outer table that has the name of a column", async () => {

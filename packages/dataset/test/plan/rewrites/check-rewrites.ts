@@ -14,7 +14,7 @@ import type { Statistics } from "../../../src/plan/rewrites/estimate.ts";
 import { mayRewrite, rewritePlan } from "../../../src/plan/rewrites/rewrite-plan.ts";
 import { optimize } from "../../../src/plan/rules/optimize.ts";
 import type { PlanRuns } from "../rules/check-plans.ts";
-import { queries, tableRows, topRowQueries, topRowTexts } from "./random-queries.ts";
+import { queries, sortedTexts, tableRows, topRowQueries, topRowTexts } from "./random-queries.ts";
 
 /** Claims that the tables are large. A rewrite must be right whatever the statistics say. */
 const statistics: Statistics = ({ scan, columns }) => ({
@@ -28,7 +28,8 @@ const runsPerTables = 10;
 export async function checkRewrites({ numRuns, seed = Date.now() }: PlanRuns): Promise<ReadonlyMap<string, number>> {
   const directory = await mkdtemp(path.join(tmpdir(), "tutti-rewrites-"));
   await using tutti = createContext({ sqlDialect: "duckdb" });
-  const fired = new Map([...Object.keys(queries), "top rows", "top rows in texts"].map((name) => [name, 0]));
+  const shortcuts = ["top rows", "top rows in texts", "a limit after a text"];
+  const fired = new Map([...Object.keys(queries), ...shortcuts].map((name) => [name, 0]));
   try {
     for (const [round, tables] of fc
       .sample(tableRows, { seed, numRuns: Math.ceil(numRuns / runsPerTables) })
@@ -56,6 +57,9 @@ export async function checkRewrites({ numRuns, seed = Date.now() }: PlanRuns): P
       const topRows = [
         ...fc.sample(topRowQueries, sample).map((text) => ["top rows", text, tutti.sparkSql(text)] as const),
         ...fc.sample(topRowTexts, sample).map((text) => ["top rows in texts", text, tutti.sql(text, {})] as const),
+        ...fc
+          .sample(sortedTexts, sample)
+          .map((text, at) => ["a limit after a text", text, tutti.sql(text, {}).offset(at).limit(2)] as const),
       ];
       for (const [name, text, frame] of topRows)
         if (await checkTopRows(frame, `seed ${seed}, round ${round}: ${text}`))

@@ -111,15 +111,31 @@ export const queries: Readonly<Record<RewriteName, Text>> = {
 
 const sortKey = sql`${pick("v", "price", "x", "s", "big", "t.v")} ${pick("", "DESC")} ${pick("", "", "NULLS FIRST", "NULLS LAST")}`;
 const where = pick("", sql`WHERE ${test}`, "WHERE t.shop > 0 -- shop\n");
+const page = sql`LIMIT ${pick("1", "2", "5")} ${pick("", "", "OFFSET 2", "OFFSET 12", "OFFSET 60")}`;
 /** Ties may return other rows, so these queries select only their sort key and their partition. */
+/** The near misses give the name of the key to another value, or change the number of rows. */
+const columnsWith = (name: string): Text => {
+  const column = name.replace("t.", "");
+  return mostly(
+    pick("*", "t.*", "*, 1 AS one", "* EXCLUDE (item), item"),
+    `* EXCLUDE (${column}), -item AS ${column}`,
+    `* REPLACE (-item AS ${column})`,
+    "DISTINCT *",
+    "*, unnest(if(shop = 1, [], [1, 1])) AS one",
+  );
+};
+const passedOn = (name: string): Text => sql`SELECT ${columnsWith(name)} FROM sales t ${where}`;
 const topRows = (key: string): Text => {
   const name = key.replace(/ .*/, "");
   const items = mostly(name, `${name}, unnest(if(shop = 1, [], [1, 1]))`, `DISTINCT ${name}`);
-  const limit = mostly(sql`LIMIT ${pick("1", "2", "5")} ${pick("", "OFFSET 2")}`, "LIMIT 50%", "OFFSET 3");
+  const limit = mostly(pick(page, "FETCH FIRST 2 ROWS ONLY"), "LIMIT 50%", "OFFSET 3");
   return pick(
     sql`SELECT ${items} FROM sales t ${where} ORDER BY ${pick(key)} ${limit}`,
     sql`SELECT ${items} FROM sales t ${where} ORDER BY ${pick(key)} ${limit}`,
     sql`FROM sales t SELECT ${items} ${where} ORDER BY ${pick(key)} ${limit}`,
+    sql`SELECT ${items} FROM (${passedOn(name)}) t ${mostly("", where)} ORDER BY ${pick(key)} ${limit}`,
+    sql`WITH a AS (${passedOn(name)}), b AS (SELECT ${columnsWith(name)} FROM a t ${mostly("", where)})
+      SELECT ${items} FROM b t ORDER BY ${pick(key)} ${limit}`,
     sql`SELECT -item AS v FROM sales t ${where} ORDER BY v ${limit}`,
     sql`SELECT ${pick(name)}, count(*) OVER () FROM sales t ${where} ORDER BY ${pick(key)} ${limit}`,
   );
@@ -140,6 +156,12 @@ const firstRanks = (key: string): Text => {
 /** Queries for top rows in the engine's SQL. */
 export const topRowTexts: Text = sortKey.chain((key) => pick(topRows(key), firstRanks(key)));
 
+const sorted = sql`SELECT * FROM sales t ${where} ORDER BY ${sortKey}, item, shop, v, price, x, big, s`;
 /** The same in Spark SQL. */
-export const topRowQueries: Text = sql`SELECT * FROM sales t ${where} ORDER BY ${sortKey}, item, shop, v, price, x, big, s
-  LIMIT ${pick("1", "2", "5")} ${pick("", "OFFSET 2")}`;
+export const topRowQueries: Text = pick(sql`${sorted} ${page}`, sql`SELECT * FROM (${sorted}) t ${where} ${page}`);
+
+/** Sorted rows in the engine's SQL, to which a frame adds the limit. */
+export const sortedTexts: Text = sortKey.chain((key) => {
+  const name = key.replace(/ .*/, "");
+  return sql`SELECT ${pick(name)} FROM ${pick("sales", sql`(${passedOn(name)})`)} t ${pick("", where)} ORDER BY ${pick(key)}`;
+});
