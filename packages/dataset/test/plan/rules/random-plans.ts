@@ -211,6 +211,22 @@ const correlated: fc.Arbitrary<Step> = fc
         .map((row) => Object.fromEntries(names.map((name) => [name, row[kept] ?? null]))),
   }));
 
+/** A subquery between a sort and a limit, after the columns have changed places. */
+const firstWithPartner: fc.Arbitrary<Step> = fc.constantFrom(...names).map((name) => ({
+  name: `the first three rows whose ${name} is the a of another`,
+  onFrame: (frame, other) =>
+    frame
+      .orderBy(...names)
+      .select("c", "a", "b")
+      .filter(exists(other.filter(number("a").eq(number(name).outer()))))
+      .limit(3)
+      .select(...names) as unknown as DataFrame,
+  onRows: (rows, other) =>
+    inOrder(rows)
+      .filter((row) => row[name] !== null && other.some((one) => one["a"] === row[name]))
+      .slice(0, 3),
+}));
+
 const limit: fc.Arbitrary<Step> = fc
   .record({ most: fc.integer({ min: 0, max: 12 }), offset: fc.integer({ min: 0, max: 2 }) })
   .map(({ most, offset }): Step => ({
@@ -241,6 +257,7 @@ export const step: fc.Arbitrary<readonly Step[]> = fc.oneof(
   { weight: 3, arbitrary: twoJoins.map((one) => [one]) },
   { weight: 1, arbitrary: repeated.map((one) => [one]) },
   { weight: 2, arbitrary: correlated.map((one) => [one]) },
+  { weight: 1, arbitrary: firstWithPartner.map((one) => [one]) },
   { weight: 3, arbitrary: fc.constant([same]) },
 );
 
