@@ -1,6 +1,8 @@
 // Replaces the input of a query for top rows by a cheaper one that has all rows of the result. The query itself stays.
+import { callWith } from "../../plan/analyze/resolve-call.ts";
+import { lastColumnOf, withColumn } from "../../plan/order/row-orderer.ts";
 import { isKeyType } from "../../plan/rewrites/expressions.ts";
-import { narrowed } from "../../plan/rewrites/nodes.ts";
+import { filtered, narrowed } from "../../plan/rewrites/nodes.ts";
 import type { Schema } from "../../plan/data-type.ts";
 import type { ResolvedPlan, ResolvedSortKey } from "../../plan/resolved-plan.ts";
 
@@ -66,6 +68,21 @@ export function rowsUpToLastKeys(
     ` GROUP BY ALL) b ON ${[...isSameGroup, isWithin].join(" AND ")}`,
   ];
   return textOf(parts, [rows, ranked], rows.schema);
+}
+
+/** Returns the first rows by all keys, with their ties. That sorts all rows. */
+export function rowsUpToRank(rows: ResolvedPlan, keys: readonly ResolvedSortKey[], count: number): ResolvedPlan {
+  const rank = callWith("rank", []);
+  const window = {
+    kind: "window",
+    input: rank,
+    partitionBy: [],
+    orderBy: keys,
+    type: rank.type,
+    nullable: false,
+  } as const;
+  const ranked = withColumn(rows, window);
+  return narrowed(filtered(ranked, [callWith("le", [lastColumnOf(ranked), count])]), rows.schema);
 }
 
 /** The rows in one chunk of the engine. */

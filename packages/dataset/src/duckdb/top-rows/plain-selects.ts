@@ -88,14 +88,19 @@ export class PlainSelect {
   }
 
   /**
-   * Like `filteredRows`, but only the first rows by a computed key, with their ties. That sorts all rows. `order`: the
-   * words after the key.
+   * Like `filteredRows`, but only the first rows with their ties, by as many keys as need no other part of the text.
+   * That sorts all rows. `order`: the words after a key.
    */
-  rowsUpToRank(key: SyntaxNode, order: string, count: number): ResolvedPlan | undefined {
+  rowsUpToRank(keys: readonly (readonly [key: SyntaxNode, order: string])[], count: number): TextPlan | undefined {
     const table = this.#tableSpan();
-    const value = key["class"] === "CONSTANT" || !this.#readsOnlyInput(key) ? undefined : this.#spanOfItem(key);
-    if (table === undefined || value === undefined) return undefined;
-    return this.#textOf(["SELECT * FROM ", table, "\nQUALIFY rank() OVER (ORDER BY ", value, ` ${order}) <= ${count}`]);
+    const orders: (string | Span)[] = [];
+    for (const [key, order] of keys) {
+      const value = key["class"] === "CONSTANT" || !this.#readsOnlyInput(key) ? undefined : this.#spanOfItem(key);
+      if (value === undefined) break;
+      orders.push(orders.length === 0 ? "" : ", ", value, ` ${order}`);
+    }
+    if (table === undefined || orders.length === 0) return undefined;
+    return this.#textOf(["SELECT * FROM ", table, "\nQUALIFY rank() OVER (ORDER BY ", ...orders, `) <= ${count}`]);
   }
 
   /** Joins words and ranges of the text to a query that has the columns of the frame. */

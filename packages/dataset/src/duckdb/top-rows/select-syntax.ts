@@ -71,7 +71,17 @@ export function copiesColumn(select: SyntaxNode, name: string): boolean {
     lower(JSON.stringify([star["exclude_list"], star["qualified_exclude_list"]])).includes(JSON.stringify(name));
   const isCopy = (item: SyntaxNode): boolean =>
     item["class"] === "STAR" ? !isExcluded(item) : !item["alias"] && pathIn(select, item).join() === name;
-  return childrenOf(select, "select_list").some(isCopy) && !hidesColumn(select, name);
+  return (
+    childrenOf(select, "select_list").some(isCopy) && !hidesColumn(select, name) && !mayNameDuplicate(select, name)
+  );
+}
+
+/** The engine renames a second `id` to `id_1`, which then hides a column of that name. */
+function mayNameDuplicate(select: SyntaxNode, name: string): boolean {
+  if (!/_\d+$/.test(name)) return false;
+  const names = childrenOf(select, "select_list").map((item) => lower(item["alias"]) || pathIn(select, item).at(-1));
+  // A star or a computed item may have any name.
+  return names.filter((one) => one === undefined || name.startsWith(`${one}_`)).length > 1;
 }
 
 export function windowsOf(select: SyntaxNode): readonly SyntaxNode[] {

@@ -24,7 +24,12 @@ export function topRowsOf(select: PlainSelect, text: LimitedText): TopRows | und
 export function rankedRowsOf(select: PlainSelect, text: LimitedText): ResolvedPlan | undefined {
   const limit = select.windows.length === 0 ? limitOf(select.node, text) : undefined;
   if (limit === undefined) return undefined;
-  return select.rowsUpToRank(select.sortedBy(limit.key), `${limit.direction} NULLS ${limit.nulls}`, limit.count);
+  const [sort = {}] = childrenOf(select.node, "modifiers");
+  const keys = childrenOf(sort, "orders").map((order) => {
+    const { direction, nulls } = directionOf(order);
+    return [select.sortedBy(childOf(order, "expression")), `${direction} NULLS ${nulls}`] as const;
+  });
+  return select.rowsUpToRank(keys, limit.count);
 }
 
 function ofLimit(select: PlainSelect, text: LimitedText): TopRows | undefined {

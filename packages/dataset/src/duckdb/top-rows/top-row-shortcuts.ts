@@ -2,7 +2,7 @@
 import { needsOtherRows } from "../../plan/physical/other-rows.ts";
 import { isUserCall } from "../../plan/plan-traits.ts";
 import type { ScanNode } from "../../plan/plan-node.ts";
-import type { Resolved, ResolvedPlan, TextPlan } from "../../plan/resolved-plan.ts";
+import type { Resolved, ResolvedPlan, ResolvedSortKey, TextPlan } from "../../plan/resolved-plan.ts";
 import { readsOuterRow } from "../../plan/rewrites/expressions.ts";
 import { columnsOf, narrowed, projected, type PlanOf } from "../../plan/rewrites/nodes.ts";
 import { mapExpression, someExpression } from "../../plan/walk-expression.ts";
@@ -17,6 +17,7 @@ import {
   lastRowsFirst,
   rowsUpToLastKey,
   rowsUpToLastKeys,
+  rowsUpToRank,
   type Page,
   type TopRows,
 } from "./candidate-rows.ts";
@@ -56,7 +57,7 @@ function isLargeLeaf(node: ResolvedPlan, { isLarge, cacheOf, isTopOnly = false }
 }
 
 /**
- * Returns a plan whose sorts with a limit first choose their rows, or the same object. It computes no columns of other
+ * Returns a plan whose sorts with a limit first choose their rows, or the same object. It computes no columns of later
  * rows, so their values cannot fail. Released programs rely on that.
  */
 export function withTopRowsOnly(plan: ResolvedPlan, connection: EngineConnection): Promise<ResolvedPlan> {
@@ -121,7 +122,7 @@ class Shortcuts {
     const top = { direction, nulls, partitionBy: [], ...page };
     let input: ResolvedPlan | undefined;
     if (this.#tools.isTopOnly === true)
-      input = this.#isRepeatable(sort.input) ? this.#belowProjections(top, sort.input, key) : undefined;
+      input = this.#isRepeatable(sort.input) ? this.#belowProjections(page, sort.input, sort.keys) : undefined;
     else if (key.kind === "column") input = this.#candidatesOf({ ...top, key: key.index }, sort.input, sort.input);
     return input && { ...sort, input };
   }
@@ -141,8 +142,10 @@ class Shortcuts {
     const top = topRowsOf(select, text);
     const ranked = top && select.filteredRows();
     const rows = ranked && this.#candidatesOf(top, select.input, ranked);
-    if (rows !== undefined || this.#tools.isTopOnly !== true) return rows;
-    return this.#isRepeatable(select.input) ? rankedRowsOf(select, text) : undefined;
+    if (this.#tools.isTopOnly !== true || !this.#isRepeatable(select.input)) return rows;
+    // The candidates include the ties of the first key.
+    const first = rankedRowsOf(select, text);
+    return first && rows ? withInput(first, { inputIndex: 0 }, rows) : (first ?? rows);
   }
 
   #isRepeatable(plan: ResolvedPlan): boolean {
@@ -155,8 +158,8 @@ class Shortcuts {
     if (leaf === undefined || !isLargeLeaf(leaf, this.#tools) || !hasPlainKeys(top, rows.schema)) return undefined;
     if (top.partitionBy.length > 0) return top.count <= countMax ? rowsUpToLastKeys(top, { rows, ranked }) : undefined;
     if (this.#tools.isTopOnly === true) {
-      const key = columnsOf(rows.schema)[top.key] as Resolved;
-      return rows === ranked ? this.#belowProjections(top, rows, key) : rowsUpToLastKey(top, { rows, ranked });
+      const key = { input: columnsOf(rows.schema)[top.key] as Resolved, direction: top.direction, nulls: top.nulls };
+      return rows === ranked ? this.#belowProjections(top, rows, [key]) : rowsUpToLastKey(top, { rows, ranked });
     }
     const columnCountMin = leaf.kind === "scan" ? 2 : cachedColumnCountMin;
     const gains = top.count - top.offset <= countMax && rows.schema.length >= columnCountMin;
@@ -169,24 +172,26 @@ class Shortcuts {
     return gains ? rowsUpToLastKey(top, { rows, ranked: lastFirst(ranked) }) : lastFirst(rows);
   }
 
-  /** Chooses the rows before the last projections of a plan compute their columns. undefined: the key is not plain. */
-  #belowProjections(top: Omit<TopRows, "key">, rows: ResolvedPlan, key: Resolved): ResolvedPlan | undefined {
+  /** Chooses the rows before the last projections of a plan compute their columns. undefined: the first key is not plain. */
+  #belowProjections(page: Page, rows: ResolvedPlan, keys: readonly ResolvedSortKey[]): ResolvedPlan | undefined {
     if (rows.kind === "project") {
-      const input = this.#belowProjections(top, rows.input, withColumns(key, rows.columns) ?? key);
+      const input = this.#belowProjections(page, rows.input, keysOver(keys, rows.columns));
       return input && { ...rows, input };
     }
     const select = this.#selectOf(rows);
     if (select !== undefined && select.node["where_clause"] === null) {
       const stored = columnsOf(select.input.schema);
       const copies = rows.schema.map(({ name }) => stored[select.copiedColumn(name) ?? -1]);
-      const inner = withColumns(key, copies);
-      const input = inner && this.#belowProjections(top, select.input, inner);
+      const input = this.#belowProjections(page, select.input, keysOver(keys, copies));
       if (input !== undefined) return withInput(rows, select, input);
     }
-    const keyed = projected(rows, [...columnsOf(rows.schema), key]);
-    const own = { ...top, key: rows.schema.length };
-    if (!hasPlainKeys(own, keyed.schema)) return undefined;
-    return narrowed(rowsUpToLastKey(own, { rows: keyed, ranked: keyed }), rows.schema);
+    const [first, second] = keys;
+    if (first === undefined) return undefined;
+    const keyed = projected(rows, [...columnsOf(rows.schema), first.input]);
+    const top = { ...page, ...first, partitionBy: [], key: rows.schema.length };
+    if (!hasPlainKeys(top, keyed.schema)) return undefined;
+    const candidates = narrowed(rowsUpToLastKey(top, { rows: keyed, ranked: keyed }), rows.schema);
+    return second === undefined ? candidates : rowsUpToRank(candidates, keys, page.count);
   }
 
   /** undefined: the node is no text that only filters one frame and computes values for its rows. */
@@ -236,16 +241,25 @@ class Shortcuts {
 }
 
 /** Replaces one input of a text. The same frame may be another input, too. */
-function withInput(text: ResolvedPlan, { inputIndex }: PlainSelect, rows: ResolvedPlan): ResolvedPlan {
+function withInput(
+  text: ResolvedPlan,
+  { inputIndex }: Pick<PlainSelect, "inputIndex">,
+  rows: ResolvedPlan,
+): ResolvedPlan {
   let index = -1;
   const change = (input: ResolvedPlan): ResolvedPlan => ((index += 1) === inputIndex ? rows : input);
   return mapNode(text, change, (expression) => expression);
 }
 
-/** Returns an expression with other values in place of its columns. undefined: a column has none. */
-function withColumns(expression: Resolved, columns: readonly (Resolved | undefined)[]): Resolved | undefined {
-  if (someExpression(expression, (one) => one.kind === "column" && columns[one.index] === undefined)) return undefined;
-  return mapExpression(expression, (one) => (one.kind === "column" ? (columns[one.index] ?? one) : one));
+/** Returns sort keys with other values in place of their columns. They end before the first column that has none. */
+function keysOver(
+  keys: readonly ResolvedSortKey[],
+  columns: readonly (Resolved | undefined)[],
+): readonly ResolvedSortKey[] {
+  const isMissing = (one: Resolved): boolean => one.kind === "column" && columns[one.index] === undefined;
+  const valueOf = (one: Resolved): Resolved => (one.kind === "column" ? (columns[one.index] ?? one) : one);
+  const end = keys.findIndex(({ input }) => someExpression(input, isMissing));
+  return (end === -1 ? keys : keys.slice(0, end)).map((key) => ({ ...key, input: mapExpression(key.input, valueOf) }));
 }
 
 /** True if the expressions of a node give the same values for a row in each run, and have no effects. */

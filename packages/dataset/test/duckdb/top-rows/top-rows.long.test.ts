@@ -110,6 +110,13 @@ test.each<[string, number[]]>([
   expect(await idsOf(tutti.sql(text, { table: orders() }))).toEqual(ids);
 });
 
+test("a key is not taken for the column whose name the engine gives to a duplicate", async () => {
+  const file = `${directory}-duplicates`;
+  await rows.selectExpr("*", "-id as id_1").write.parquet(file);
+  const first = tutti.sql`select id_1 from (select id, * from ${tutti.read.parquet(file)}) order by id_1 limit 1`;
+  expect(await first.first()).toEqual({ id_1: 0n });
+});
+
 test("a limit after a text applies only to its outermost sort", async () => {
   const total = tutti.sql`select count(*) as id from (from ${orders()} order by id desc)`;
   expect(await idsOf(total.limit(2))).toEqual([250_000]);
@@ -148,6 +155,18 @@ test.each<[string, (table: DataFrame) => DataFrame]>([
     expect(await idsOf(query(table))).toEqual([99, 98]);
     await expect(idsOf(query(table.filter(col("id").lt(2))))).rejects.toMatchObject({ code: "overflow" });
   }
+});
+
+test.each<[string, (table: DataFrame) => DataFrame]>([
+  ["methods", (table) => table.selectExpr("id", "shop", "big::int").orderBy("shop", col("id").desc()).limit(2)],
+  ["a text", (table) => tutti.sql`select id, big::int from ${table} where id <> 5 order by shop, id desc limit 2`],
+  ["a text with computed keys", (table) => tutti.sql`select id, big::int from ${table} order by id % 2, -id limit 2`],
+])("in %s, a cast does not fail in a row that only the first key would keep", async (name, query) => {
+  const file = `${directory}-ties in ${name}`;
+  await tutti.sparkSql`select id, id % 2 as shop, if(id = 0, 5000000000, id) as big from range(100)`.write.parquet(
+    file,
+  );
+  expect(await idsOf(query(tutti.read.parquet(file)))).toEqual([98, 96]);
 });
 
 test("a second attempt does not take a position or a field for another column", async () => {
