@@ -204,6 +204,15 @@ export const dataPrograms: Readonly<Record<string, Program>> = {
   "top rows: the newest ten, in SQL with a condition": onOrders(
     (orders, tutti) => tutti.sql`SELECT * FROM ${orders} WHERE shop > 10 ORDER BY id DESC LIMIT 10`,
   ),
+  "top rows: ten by a key with ties": onOrders((orders, _, { col }) =>
+    orders.orderBy(col("price1").desc()).limit(10).withColumn("id", col("price1")),
+  ),
+  "top rows: ten by two keys": onOrders((orders, _, { col }) => orders.orderBy("shop", col("id").desc()).limit(10)),
+  "top rows: a filter after a numbered text": onOrders((orders, tutti, { col }) =>
+    tutti.sql`SELECT *, row_number() OVER (PARTITION BY shop ORDER BY id DESC) AS n FROM ${orders}`.filter(
+      col("n").eq(1),
+    ),
+  ),
   "top rows: a later page": onOrders((orders, _, { col }) => orders.orderBy(col("id").desc()).offset(200).limit(20)),
   "top rows: an inserted limit around a query of WITH": onOrders(
     (orders, tutti) => tutti.sql`WITH o AS (FROM ${orders} WHERE shop > 10) FROM o ORDER BY id DESC LIMIT ${10}`,

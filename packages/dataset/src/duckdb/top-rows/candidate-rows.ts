@@ -13,17 +13,41 @@ export interface Page {
   readonly offset: number;
 }
 
+export type Direction = Pick<ResolvedSortKey, "direction" | "nulls">;
+
+interface ColumnKey extends Direction {
+  readonly column: number;
+}
+
 /** A query needs only the first rows of each partition. Columns are positions in its input. */
-export interface TopRows extends Page, Pick<ResolvedSortKey, "direction" | "nulls"> {
+export interface TopRows extends Page {
   /** The first sort key. */
-  readonly key: number;
+  readonly key: ColumnKey;
+  /** The next sort keys, as far as they are columns. */
+  readonly laterKeys: readonly ColumnKey[];
+  /** True if no other key follows the first one, so that any of its ties will do. */
+  readonly isOnlyKey: boolean;
   readonly partitionBy: readonly number[];
 }
 
-/** True if the engine compares the keys as it sorts and groups them. */
+/** `column` is undefined for a computed key. undefined: the first key is computed. */
+export function topRowsBy(
+  keys: readonly (Direction & { readonly column: number | undefined })[],
+  { count, offset }: Page,
+): TopRows | undefined {
+  const end = keys.findIndex(({ column }) => column === undefined);
+  const [key, ...laterKeys] = (end === -1 ? keys : keys.slice(0, end)) as readonly ColumnKey[];
+  return key && { key, laterKeys, isOnlyKey: keys.length === 1, partitionBy: [], count, offset };
+}
+
+/** True if the engine compares the first key and the partitions as it sorts and groups them. */
 export function hasPlainKeys({ key, partitionBy }: TopRows, schema: Schema): boolean {
-  const types = [key, ...partitionBy].flatMap((index) => schema[index]?.type ?? []);
-  return types.every((type) => isKeyType(type) || type.kind === "double" || type.kind === "float");
+  return [key.column, ...partitionBy].every((column) => isPlainKey(column, schema));
+}
+
+function isPlainKey(column: number, schema: Schema): boolean {
+  const type = schema[column]?.type;
+  return type !== undefined && (isKeyType(type) || type.kind === "double" || type.kind === "float");
 }
 
 interface Inputs {
@@ -32,26 +56,75 @@ interface Inputs {
   readonly ranked: ResolvedPlan;
 }
 
+/** More keys rarely exclude more rows, and the first scan must decode each. */
+const keyCountMax = 3;
+/** A join on more keys takes longer than a comparison with the last one. */
+const joinedRowsMax = 10_000;
+
 /**
- * Finds the first keys in a scan of their column alone, and returns the rows up to the last of them. The engine passes
+ * Finds the first keys in a scan of their columns alone, and returns the rows up to the last of them. The engine passes
  * that bound to the second scan, which then decodes few values of the other columns. It passes no bound that admits
  * NULL, so the rows with NULL have a scan of their own, which it skips unless they are needed.
  */
-export function rowsUpToLastKey({ key, direction, nulls, count }: TopRows, { rows, ranked }: Inputs): ResolvedPlan {
-  const column = `c${key}`;
-  const isWithin = direction === "asc" ? "<= (SELECT max" : ">= (SELECT min";
+export function rowsUpToLastKey(top: TopRows, inputs: Inputs): ResolvedPlan {
+  if (top.isOnlyKey) return rowsWithFewTies(top, inputs);
+  const { rows, ranked } = inputs;
+  const keys = [top.key];
+  for (const key of top.count <= joinedRowsMax ? top.laterKeys : []) {
+    const mayGain = keys.length < Math.min(keyCountMax, rows.schema.length - 1);
+    if (!mayGain || !isPlainKey(key.column, rows.schema)) break;
+    keys.push(key);
+  }
+  const columns = [...new Set(keys.map(({ column }) => `c${column}`))];
+  const hasNull = (table: string): string => columns.map((column) => `${table}.${column} IS NULL`).join(" OR ");
+  const within =
+    keys.length > 1
+      ? `SEMI JOIN tutti_keys USING (${columns.join(", ")})`
+      : `WHERE ${columns[0]} ${isBefore(top.key)}= (SELECT ${lastOf(top.key)} FROM tutti_keys)`;
   const parts = [
-    `WITH tutti_keys AS MATERIALIZED (SELECT ${column} FROM `,
-    ` ORDER BY 1 ${direction} NULLS ${nulls} LIMIT ${count})\nSELECT * FROM `,
-    ` WHERE ${column} ${isWithin}(${column}) FROM tutti_keys)\nUNION ALL SELECT r.* FROM `,
-    ` r, (FROM tutti_keys WHERE ${column} IS NULL LIMIT 1) WHERE r.${column} IS NULL`,
+    `WITH tutti_keys AS MATERIALIZED (SELECT ${columns.join(", ")} FROM `,
+    ` ORDER BY ${keys.map(orderBy).join(", ")} LIMIT ${top.count})\nSELECT r.* FROM `,
+    ` r ${within}\nUNION ALL SELECT r.* FROM `,
+    ` r, (FROM tutti_keys k WHERE ${hasNull("k")} LIMIT 1) WHERE ${hasNull("r")}`,
   ];
   return textOf(parts, [ranked, rows, rows], rows.schema);
 }
 
+/**
+ * The ties of the last key may be spread over all pages of a file, so their scan ends once it has enough. One key more
+ * than the query needs shows whether it needs any of them. If not, their range is reversed, which skips all row groups.
+ */
+function rowsWithFewTies({ key, count }: TopRows, { rows, ranked }: Inputs): ResolvedPlan {
+  const column = `c${key.column}`;
+  const isBeforeLast = `${column} ${isBefore(key)} (SELECT ${lastOf(key)} FROM tutti_keys)`;
+  const hasEnough = `count(*) FILTER (${isBeforeLast}) = ${count}`;
+  const end = (other: string): string => `CASE WHEN ${hasEnough} THEN ${other}(${column}) ELSE ${lastOf(key)} END`;
+  const parts = [
+    `WITH tutti_keys AS MATERIALIZED (SELECT ${column} FROM `,
+    ` ORDER BY ${orderBy(key)} LIMIT ${count + 1})\nSELECT * FROM `,
+    ` WHERE ${isBeforeLast}\nUNION ALL (SELECT r.* FROM `,
+    ` r, (SELECT ${end("max")} AS low, ${end("min")} AS high FROM tutti_keys) k
+WHERE r.${column} >= k.low AND r.${column} <= k.high LIMIT ${count})\nUNION ALL SELECT r.* FROM `,
+    ` r, (FROM tutti_keys WHERE ${column} IS NULL LIMIT 1) WHERE r.${column} IS NULL`,
+  ];
+  return textOf(parts, [ranked, rows, ranked, rows], rows.schema);
+}
+
+function orderBy({ column, direction, nulls }: ColumnKey): string {
+  return `c${column} ${direction} NULLS ${nulls}`;
+}
+
+function isBefore({ direction }: ColumnKey): string {
+  return direction === "asc" ? "<" : ">";
+}
+
+function lastOf({ column, direction }: ColumnKey): string {
+  return `${direction === "asc" ? "max" : "min"}(c${column})`;
+}
+
 /** Finds the last key that each partition needs, so that a window sorts few rows. NULL must sort last. */
 export function rowsUpToLastKeys(
-  { key, direction, partitionBy, count }: TopRows,
+  { key: { column: key, direction }, partitionBy, count }: TopRows,
   { rows, ranked }: Inputs,
 ): ResolvedPlan {
   const best = direction === "asc" ? "min" : "max";

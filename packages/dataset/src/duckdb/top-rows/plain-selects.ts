@@ -6,17 +6,7 @@ import { inputsOf } from "../../plan/walk-plan.ts";
 import { childOf, childrenOf, lower, nodesBelow, type SyntaxNode } from "../connection/sql-syntax.ts";
 import { inputNamesOf } from "../connection/text-flow.ts";
 import type { ParsedQuery, Span } from "../dialect/parsed-query.ts";
-import {
-  commonTablesNamed,
-  copiesColumn,
-  hidesColumn,
-  integerOf,
-  isPlainTable,
-  keepsRows,
-  pathIn,
-  usesOf,
-  windowsOf,
-} from "./select-syntax.ts";
+import { copiesColumn, hidesColumn, integerOf, keepsRows, pathIn, tableOfInput, windowsOf } from "./select-syntax.ts";
 
 /** A `SELECT` that reads one frame, which the text reads nowhere else. It may have windows, a sort and a limit. */
 export class PlainSelect {
@@ -30,11 +20,9 @@ export class PlainSelect {
   /** undefined: the node is not such a query. */
   static of(node: SyntaxNode, query: ParsedQuery): PlainSelect | undefined {
     const table = childOf(node, "from_table");
-    if (node["type"] !== "SELECT_NODE" || !isPlainTable(table) || !keepsRows(node)) return undefined;
-    const name = lower(table["table_name"]);
-    const inputIndex = inputNamesOf(query.plan).map(lower).indexOf(name);
-    const isOnlyUse = usesOf(name, query).length === 1 && commonTablesNamed(name, query).length === 0;
-    return inputIndex === -1 || !isOnlyUse ? undefined : new PlainSelect(node, query, inputIndex);
+    if (node["type"] !== "SELECT_NODE" || !keepsRows(node)) return undefined;
+    const inputIndex = inputNamesOf(query.plan).map(lower).indexOf(lower(table["table_name"]));
+    return tableOfInput(inputIndex, query) === table ? new PlainSelect(node, query, inputIndex) : undefined;
   }
 
   private constructor(node: SyntaxNode, query: ParsedQuery, inputIndex: number) {

@@ -1,5 +1,15 @@
 // Tells from the syntax tree of a `SELECT` which rows and columns it passes on, and which query reads them.
-import { childOf, childrenOf, functionNameOf, lower, nodesBelow, type SyntaxNode } from "../connection/sql-syntax.ts";
+import { integerOf as integerOfValue } from "../../plan/functions/term.ts";
+import {
+  argumentsOf,
+  childOf,
+  childrenOf,
+  functionNameOf,
+  lower,
+  nodesBelow,
+  type SyntaxNode,
+} from "../connection/sql-syntax.ts";
+import { inputNamesOf } from "../connection/text-flow.ts";
 import type { ParsedQuery } from "../dialect/parsed-query.ts";
 
 /** Functions that change the number of rows, or that may return another value in each call. */
@@ -11,39 +21,56 @@ export function integerOf(node: SyntaxNode): number {
   return node["class"] === "CONSTANT" && kind === "INTEGER" ? Number(text) : NaN;
 }
 
-export function isPlainTable(table: SyntaxNode): boolean {
+/** Computes integers that are written or inserted, with `+`, `-` and `*`. NaN: the node is something else. */
+export function countOf(node: SyntaxNode, query: ParsedQuery): number {
+  const hole = query.holeOf(node);
+  if (hole?.kind === "value") return Number(integerOfValue(hole.value));
+  if (node["is_operator"] !== true) return integerOf(node);
+  const [left = NaN, right = NaN] = argumentsOf(node).map((one) => countOf(one, query));
+  const results: Readonly<Record<string, number>> = { "+": left + right, "-": left - right, "*": left * right };
+  const result = results[functionNameOf(node)] ?? NaN;
+  return [left, right, result].every(Number.isSafeInteger) ? result : NaN;
+}
+
+function isPlainTable(table: SyntaxNode): boolean {
   return table["type"] === "BASE_TABLE" && !table["schema_name"] && hasAllRowsAndNames(table);
 }
 
-function hasAllRowsAndNames(table: SyntaxNode): boolean {
+export function hasAllRowsAndNames(table: SyntaxNode): boolean {
   return table["sample"] === null && childrenOf(table, "column_name_alias").length === 0;
 }
 
-export function usesOf(name: string, { nodes }: ParsedQuery): readonly SyntaxNode[] {
+function usesOf(name: string, { nodes }: ParsedQuery): readonly SyntaxNode[] {
   return nodes.filter((node) => node["type"] === "BASE_TABLE" && lower(node["table_name"]) === name);
 }
 
 /** Returns the queries of `WITH` that have a name. */
-export function commonTablesNamed(name: string, { nodes }: ParsedQuery): readonly SyntaxNode[] {
+function commonTablesNamed(name: string, { nodes }: ParsedQuery): readonly SyntaxNode[] {
   return nodes
     .flatMap((node) => childrenOf(childOf(node, "cte_map"), "map"))
     .filter((entry) => lower(entry["key"]) === name)
     .map((entry) => childOf(entry, "value"));
 }
 
-/** Returns the only query that reads all rows of a subquery, or of a query of `WITH`. undefined: there is none. */
-export function readerOf(select: SyntaxNode, query: ParsedQuery): SyntaxNode | undefined {
-  const readsSelect = (table: SyntaxNode): boolean => {
-    if (table["type"] === "SUBQUERY") return childOf(table, "subquery")["node"] === select && hasAllRowsAndNames(table);
+/** Returns the only item of `FROM` that reads a subquery, or a query of `WITH`. undefined: there is none. */
+export function tableOf(select: SyntaxNode, query: ParsedQuery): SyntaxNode | undefined {
+  return query.nodes.find((table) => {
+    if (table["type"] === "SUBQUERY" && table["class"] === undefined)
+      return childOf(table, "subquery")["node"] === select && hasAllRowsAndNames(table);
     if (!isPlainTable(table)) return false;
     const name = lower(table["table_name"]);
     const [common, ...others] = commonTablesNamed(name, query);
     const isOnlyUse = others.length === 0 && usesOf(name, query).length === 1;
     return isOnlyUse && common?.["query_node"] === select && childrenOf(common, "aliases").length === 0;
-  };
-  if (childrenOf(select, "modifiers").length > 0) return undefined;
-  const reader = query.nodes.find((node) => readsSelect(childOf(node, "from_table")));
-  return reader?.["type"] === "SELECT_NODE" && reader["sample"] === null ? reader : undefined;
+  });
+}
+
+/** The same for a frame or a view, by its position among the inputs of the text. */
+export function tableOfInput(index: number, query: ParsedQuery): SyntaxNode | undefined {
+  const name = lower(inputNamesOf(query.plan)[index]);
+  const [table, ...others] = usesOf(name, query);
+  const isOnlyUse = others.length === 0 && commonTablesNamed(name, query).length === 0;
+  return table !== undefined && isOnlyUse && isPlainTable(table) ? table : undefined;
 }
 
 /** Returns the name of a column and of its fields, without the table's. Empty: the expression is not a name. */
@@ -54,7 +81,10 @@ export function pathIn(select: SyntaxNode, expression: SyntaxNode): readonly str
 }
 
 function tableNameOf(select: SyntaxNode): string {
-  const table = childOf(select, "from_table");
+  return nameOfTable(childOf(select, "from_table"));
+}
+
+export function nameOfTable(table: SyntaxNode): string {
   return lower(table["alias"] || table["table_name"]);
 }
 

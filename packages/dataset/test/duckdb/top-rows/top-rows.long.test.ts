@@ -20,7 +20,10 @@ async function scanCountOf(frame: DataFrame): Promise<number> {
 }
 
 const newest = [249_999, 249_998];
+const lastOfShops = [249_997, 249_998, 249_999];
 const latest = 'row_number() over (partition by shop order by "at" desc)';
+
+const numbered = (table: DataFrame): DataFrame => tutti.sql(`select *, ${latest} as n from :table`, { table });
 
 const queries: [string, (table: DataFrame) => DataFrame, number[]][] = [
   ["methods", (table) => table.orderBy(col("at").desc()).limit(2), newest],
@@ -71,6 +74,23 @@ const queries: [string, (table: DataFrame) => DataFrame, number[]][] = [
       tutti.sql`from ${table} where shop = 0 qualify row_number() over (partition by shop order by id) <= ${1}`,
     [0],
   ],
+  ["a key with ties", (table) => table.orderBy(col("shop").desc()).limit(2).selectExpr("shop as id", "note"), [2, 2]],
+  ["two keys", (table) => table.orderBy("shop", col("at").desc()).limit(2), [249_999, 249_996]],
+  ["two keys with NULL", (table) => table.filter("shop > 0").orderBy("shop", "at").limit(2), [7, 1]],
+  ["a computed offset", (table) => tutti.sql`from ${table} order by id limit ${2} offset (${41} - 1) * ${2}`, [80, 81]],
+  ["a filter after a numbered text", (table) => numbered(table).filter(col("n").eq(1)).orderBy("id"), lastOfShops],
+  ["a text after a numbered text", (table) => numbered(table).filter("n = 1").orderBy("id"), lastOfShops],
+  [
+    "a join with a numbered text",
+    (table) =>
+      tutti.sql`select o.* from range(3) s(shop) left join ${numbered(table)} o on o.shop = s.shop and o.n = 1 order by id`,
+    lastOfShops,
+  ],
+  [
+    "a number after a query of WITH",
+    (table) => tutti.sql(`with a as (from :table where id > 9) from a qualify ${latest} = 1 order by id`, { table }),
+    lastOfShops,
+  ],
   [
     "QUALIFY",
     (table) => tutti.sql(`from :table where shop <> 1 qualify ${latest} = 1 order by id desc`, { table }),
@@ -79,7 +99,7 @@ const queries: [string, (table: DataFrame) => DataFrame, number[]][] = [
   [
     "a numbered subquery",
     (table) =>
-      tutti.sql(`from (select *, ${latest} as n from :table) where n <= 2 and shop = 0 order by id`, { table }),
+      tutti.sql(`from (select *, ${latest} as n from :table) where n <= 2 and shop < 1 order by id`, { table }),
     [249_996, 249_999],
   ],
 ];
@@ -115,6 +135,19 @@ test("a key is not taken for the column whose name the engine gives to a duplica
   await rows.selectExpr("*", "-id as id_1").write.parquet(file);
   const first = tutti.sql`select id_1 from (select id, * from ${tutti.read.parquet(file)}) order by id_1 limit 1`;
   expect(await first.first()).toEqual({ id_1: 0n });
+});
+
+test("each of two queries for top rows in one text scans its keys first", async () => {
+  const ends = tutti.sql`
+    from ((from ${orders()} order by id limit 1) union all (from ${orders()} order by id desc limit 1)) order by id`;
+  expect((await ends.explain({ sql: true })).split("tutti_keys AS").length - 1).toBe(2);
+  expect(await idsOf(ends)).toEqual([0, 249_999]);
+});
+
+test("the latest row of one partition is found without a scan of all partitions", async () => {
+  const last = numbered(orders()).filter(col("n").eq(1).and(col("shop").eq(1)));
+  expect(await scanCountOf(last)).toBe(1);
+  expect(await idsOf(last)).toEqual([249_997]);
 });
 
 test("a limit after a text applies only to its outermost sort", async () => {

@@ -8,13 +8,13 @@ import { connectEngine, useConnection } from "../../../src/duckdb/connection/eng
 import { withTopRowShortcuts } from "../../../src/duckdb/top-rows/top-row-shortcuts.ts";
 import { sessionOf } from "../../../src/frame/data-frame-handle.ts";
 import { planOf } from "../../../src/frame/frame-plan.ts";
-import { createContext, DatasetError, type DataFrame } from "../../../src/index.ts";
+import { col, createContext, DatasetError, type DataFrame } from "../../../src/index.ts";
 import type { ResolvedPlan } from "../../../src/plan/resolved-plan.ts";
 import type { Statistics } from "../../../src/plan/rewrites/estimate.ts";
 import { mayRewrite, rewritePlan } from "../../../src/plan/rewrites/rewrite-plan.ts";
 import { optimize } from "../../../src/plan/rules/optimize.ts";
 import type { PlanRuns } from "../rules/check-plans.ts";
-import { queries, sortedTexts, tableRows, topRowQueries, topRowTexts } from "./random-queries.ts";
+import { queries, rankedTexts, sortedTexts, tableRows, topRowQueries, topRowTexts } from "./random-queries.ts";
 
 /** Claims that the tables are large. A rewrite must be right whatever the statistics say. */
 const statistics: Statistics = ({ scan, columns }) => ({
@@ -28,7 +28,7 @@ const runsPerTables = 10;
 export async function checkRewrites({ numRuns, seed = Date.now() }: PlanRuns): Promise<ReadonlyMap<string, number>> {
   const directory = await mkdtemp(path.join(tmpdir(), "tutti-rewrites-"));
   await using tutti = createContext({ sqlDialect: "duckdb" });
-  const shortcuts = ["top rows", "top rows in texts", "a limit after a text"];
+  const shortcuts = ["top rows", "top rows in texts", "a limit after a text", "a bound after a text"];
   const fired = new Map([...Object.keys(queries), ...shortcuts].map((name) => [name, 0]));
   try {
     for (const [round, tables] of fc
@@ -60,6 +60,12 @@ export async function checkRewrites({ numRuns, seed = Date.now() }: PlanRuns): P
         ...fc
           .sample(sortedTexts, sample)
           .map((text, at) => ["a limit after a text", text, tutti.sql(text, {}).offset(at).limit(2)] as const),
+        ...fc.sample(rankedTexts, sample).flatMap(([inner, outer], at) => {
+          const ranks = tutti.sql(inner, {});
+          ranks.createOrReplaceTempView("ranks");
+          const frames = [tutti.sql(outer, {}), ranks.filter(col("n").le(at % 3))];
+          return frames.map((frame) => ["a bound after a text", `${inner}; ${outer}`, frame] as const);
+        }),
       ];
       for (const [name, text, frame] of topRows)
         if (await checkTopRows(frame, `seed ${seed}, round ${round}: ${text}`))

@@ -136,19 +136,32 @@ const topRows = (key: string): Text => {
     sql`SELECT ${items} FROM (${passedOn(name)}) t ${mostly("", where)} ORDER BY ${pick(key)} ${limit}`,
     sql`WITH a AS (${passedOn(name)}), b AS (SELECT ${columnsWith(name)} FROM a t ${mostly("", where)})
       SELECT ${items} FROM b t ORDER BY ${pick(key)} ${limit}`,
+    sql`SELECT ${pick(name)}, shop FROM sales t ${where} ORDER BY ${pick(key)}, shop ${pick("", "DESC", "NULLS FIRST")} ${limit}`,
     sql`SELECT -item AS v FROM sales t ${where} ORDER BY v ${limit}`,
     sql`SELECT ${pick(name)}, count(*) OVER () FROM sales t ${where} ORDER BY ${pick(key)} ${limit}`,
+  );
+};
+const bound = sql`${mostly(pick("=", "<=", "<"), ">", "<>")} ${pick("1", "1", "2", "3")}`;
+/** `shops` has a column `n`, too. */
+const joinedRanks = (ranks: Text): Text => {
+  const join = mostly(pick("JOIN", "LEFT JOIN"), "RIGHT JOIN", "FULL JOIN", "SEMI JOIN", "ANTI JOIN");
+  const condition = sql`${mostly("r", "p")}.n ${bound}`;
+  const rest = pick(sql`AND ${condition}`, sql`WHERE ${condition} ${mostly("", "OR r.n IS NULL")}`);
+  return pick(
+    sql`SELECT r.*, p.n AS m FROM shops p ${pick("JOIN", "LEFT JOIN", "RIGHT JOIN")} ${ranks} r ON r.shop = p.id ${rest}`,
+    sql`SELECT r.* FROM ${ranks} r ${join} shops p ON r.shop = p.id AND ${condition}`,
   );
 };
 const firstRanks = (key: string): Text => {
   const columns = pick(`shop, ${key.replace(/ .*/, "")} AS best`);
   const number = sql`row_number() OVER (${mostly("PARTITION BY shop", "PARTITION BY shop, shop > 1")} ORDER BY ${pick(key)})`;
-  const bound = sql`${mostly(pick("=", "<=", "<"), ">", "<>")} ${pick("1", "1", "2", "3")}`;
   const numbered = sql`SELECT ${columns}, ${number} AS n ${mostly("", ", count(*) OVER () AS total")} FROM sales t ${where}`;
   return pick(
     sql`SELECT ${columns} FROM sales t ${where} QUALIFY ${number} ${bound}`,
     sql`${numbered} QUALIFY n ${bound} ${pick("", "AND shop > 0", "OR shop = 1")}`,
     sql`FROM (${numbered}) WHERE n ${bound}`,
+    sql`WITH a AS (${passedOn(key.replace(/ .*/, ""))}) SELECT ${columns} FROM a t QUALIFY ${number} ${bound}`,
+    joinedRanks(sql`(${numbered})`),
     sql`WITH ranked AS (${numbered}) FROM ranked WHERE n ${bound} ${mostly("", "UNION ALL FROM ranked")}`,
   );
 };
@@ -159,6 +172,15 @@ export const topRowTexts: Text = sortKey.chain((key) => pick(topRows(key), first
 const sorted = sql`SELECT * FROM sales t ${where} ORDER BY ${sortKey}, item, shop, v, price, x, big, s`;
 /** The same in Spark SQL. */
 export const topRowQueries: Text = pick(sql`${sorted} ${page}`, sql`SELECT * FROM (${sorted}) t ${where} ${page}`);
+
+/** A text that numbers rows, and one that reads it as the view `ranks`. */
+export const rankedTexts: fc.Arbitrary<readonly [string, string]> = sortKey.chain((key) =>
+  fc.tuple(
+    sql`SELECT shop, ${pick(key.replace(/ .*/, ""))} AS best, row_number() OVER (PARTITION BY shop ORDER BY ${pick(key)}) AS n
+      FROM sales t ${where} ${mostly("", "ORDER BY shop, n DESC LIMIT 4")}`,
+    pick(sql`FROM ranks WHERE n ${bound}`, joinedRanks(pick("ranks"))),
+  ),
+);
 
 /** Sorted rows in the engine's SQL, to which a frame adds the limit. */
 export const sortedTexts: Text = sortKey.chain((key) => {
