@@ -157,8 +157,8 @@ export class PlainSelect {
       own === depth && itemBound.test(text) && ![".", "distinct"].includes(tokens[index - 1]?.text ?? "");
     const before = tokens.findLastIndex((token, index) => index < first && isBound(token, index));
     const after = tokens.findIndex((token, index) => index > first && isBound(token, index));
-    if (before === -1 || after === -1) return undefined;
-    const own = tokens.slice(before + 1, after);
+    if (before === -1) return undefined;
+    const own = tokens.slice(before + 1, after === -1 ? undefined : after);
     if (!item["alias"]) return spanOfTokens(own);
     if (own.pop()?.text.replaceAll('"', "") !== lower(item["alias"])) return undefined;
     return spanOfTokens(own.at(-1)?.text === "as" ? own.slice(0, -1) : own);
@@ -176,7 +176,7 @@ export class PlainSelect {
 
 const nextClause = /^(?:select|window|qualify|order|limit|offset|fetch|union|intersect|except|;)$/;
 
-const itemBound = /^(?:,|select|all|from|where|order|by|asc|ascending|desc|descending|nulls|limit|offset|fetch)$/;
+const itemBound = /^(?:,|select|all|from|where|order|by|asc|ascending|desc|descending|nulls|limit|offset|fetch|;)$/;
 
 function spanOfTokens(tokens: readonly EngineToken[]): Span | undefined {
   const [first] = tokens;

@@ -70,9 +70,16 @@ export function restrictionsOfTable(table: SyntaxNode, query: ParsedQuery): read
   if (parent["type"] === "SELECT_NODE" && parent["sample"] === null) conditions.push(childOf(parent, "where_clause"));
   const nameOf = (expression: SyntaxNode): string | undefined => {
     const names = expression["class"] === "COLUMN_REF" ? childrenOf(expression, "column_names").map(lower) : [];
-    return names.length === 1 || (names.length === 2 && names[0] === nameOfTable(table)) ? names.at(-1) : undefined;
+    const [first, second, ...fields] = names;
+    if (second !== undefined) return first === nameOfTable(table) && fields.length === 0 ? second : undefined;
+    return query.nodes.some((node) => mayMerge(node, first)) ? undefined : first;
   };
   return conditions.flatMap((condition) => restrictionsOfCondition(condition, nameOf, query));
+}
+
+/** A column that a join has merged is not ambiguous, even if a third table has one of its name. */
+function mayMerge(join: SyntaxNode, name: string | undefined): boolean {
+  return join["ref_type"] === "NATURAL" || childrenOf(join, "using_columns").some((one) => lower(one) === name);
 }
 
 /** Other joins choose among the partners of a row, or hide their columns. */

@@ -107,7 +107,7 @@ export function copiesColumn(select: SyntaxNode, name: string): boolean {
 }
 
 /** The engine renames a second `id` to `id_1`, which then hides a column of that name. */
-function mayNameDuplicate(select: SyntaxNode, name: string): boolean {
+export function mayNameDuplicate(select: SyntaxNode, name: string): boolean {
   if (!/_\d+$/.test(name)) return false;
   const names = childrenOf(select, "select_list").map((item) => lower(item["alias"]) || pathIn(select, item).at(-1));
   // A star or a computed item may have any name.

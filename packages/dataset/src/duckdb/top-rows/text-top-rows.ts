@@ -5,7 +5,16 @@ import type { ParsedQuery } from "../dialect/parsed-query.ts";
 import { topRowsBy, type Direction, type Page, type TopRows } from "./candidate-rows.ts";
 import type { PlainSelect } from "./plain-selects.ts";
 import { restrictionsOfCondition, restrictionsOfTable, type Restriction } from "./restrictions.ts";
-import { copiesColumn, countOf, hidesColumn, keepsRows, pathIn, tableOf, windowsOf } from "./select-syntax.ts";
+import {
+  copiesColumn,
+  countOf,
+  hidesColumn,
+  keepsRows,
+  mayNameDuplicate,
+  pathIn,
+  tableOf,
+  windowsOf,
+} from "./select-syntax.ts";
 
 /** The part of a text's result that the plan around it takes. */
 export interface Demand {
@@ -71,7 +80,8 @@ function sortingOf(select: PlainSelect, query: ParsedQuery): Sorting | undefined
     return passing.every((one) => copiesColumn(one, name)) ? select.copiedColumn(name) : undefined;
   };
   const mayRead = (name: string): boolean =>
-    select.input.schema.some((field) => lower(field.name) === name) || passing.some((one) => hidesColumn(one, name));
+    select.input.schema.some((field) => lower(field.name) === name) ||
+    passing.some((one) => hidesColumn(one, name) || mayNameDuplicate(one, name));
   return { node, columnOf, mayRead };
 }
 
@@ -138,6 +148,6 @@ function restrictionsAfter(window: SyntaxNode, { node, mayRead }: Sorting, text:
   const isNamesake = (item: SyntaxNode): boolean =>
     item !== window && lower(item["alias"] || childrenOf(item, "column_names").at(-1)) === alias;
   const items = childrenOf(node, "select_list");
-  if (!items.includes(window) || mayRead(alias) || items.some(isNamesake)) return all;
+  if (!items.includes(window) || mayRead(alias) || items.some(isNamesake) || mayNameDuplicate(node, alias)) return all;
   return all.map((one) => (one.name === alias ? { ...one, name: windowName } : one));
 }

@@ -137,6 +137,19 @@ test("a key is not taken for the column whose name the engine gives to a duplica
   expect(await first.first()).toEqual({ id_1: 0n });
 });
 
+test.each([
+  "(values (1)) a(n) join (values (1)) b(n) using (n), :ranks where n = 1",
+  "(values (1)) a(n) natural join (values (1)) b(n) join :ranks on n = 1",
+])("in `%s`, the column of other tables is not taken for the row number", async (tables) => {
+  const total = tutti.sql(`select count(*) as id from ${tables}`, { ranks: numbered(orders()) });
+  expect(await idsOf(total)).toEqual([250_000]);
+});
+
+test("the name that the engine gives to a duplicate is not taken for the row number", async () => {
+  const text = `select count(*) as id from (select *, shop, ${latest} as shop_1 from :table) where shop_1 = 1`;
+  expect(await idsOf(tutti.sql(text, { table: orders() }))).toEqual([83_333]);
+});
+
 test("each of two queries for top rows in one text scans its keys first", async () => {
   const ends = tutti.sql`
     from ((from ${orders()} order by id limit 1) union all (from ${orders()} order by id desc limit 1)) order by id`;
@@ -168,6 +181,7 @@ test.each<[string, (table: DataFrame) => DataFrame]>([
   ["the engine's SQL", (table) => tutti.sql`select id, big::int from ${table} where id <> 5 order by id desc limit 2`],
   ["methods with a computed key", (table) => table.selectExpr("id", "big::int").orderBy(col("id").times(-1)).limit(2)],
   ["Spark SQL with a computed key", (table) => tutti.sparkSql`select id, int(big) from ${table} order by -id limit 2`],
+  ["a text that ends with its key", (table) => tutti.sql`select id, big::int from ${table} order by -id`.limit(2)],
   ["a text with a position", (table) => tutti.sql`select id, big::int from ${table} order by 1 desc limit 2`],
   [
     "a text with a computed key",

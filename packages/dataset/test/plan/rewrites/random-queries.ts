@@ -149,6 +149,7 @@ const joinedRanks = (ranks: Text): Text => {
   const rest = pick(sql`AND ${condition}`, sql`WHERE ${condition} ${mostly("", "OR r.n IS NULL")}`);
   return pick(
     sql`SELECT r.*, p.n AS m FROM shops p ${pick("JOIN", "LEFT JOIN", "RIGHT JOIN")} ${ranks} r ON r.shop = p.id ${rest}`,
+    sql`SELECT r.* FROM shops p JOIN items i USING (n), ${ranks} r WHERE ${pick("n", "r.n")} ${bound}`,
     sql`SELECT r.* FROM ${ranks} r ${join} shops p ON r.shop = p.id AND ${condition}`,
   );
 };
