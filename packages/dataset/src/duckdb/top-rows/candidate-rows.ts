@@ -58,7 +58,7 @@ interface Inputs {
 
 /** More keys rarely exclude more rows, and the first scan must decode each. */
 const keyCountMax = 3;
-/** A join on more keys takes longer than a comparison with the last one. */
+/** A join with the keys of more rows takes longer than a comparison with the last one. */
 const joinedRowsMax = 10_000;
 
 /**
