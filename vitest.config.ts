@@ -59,6 +59,8 @@ const otherTargets = Object.entries(interop).flatMap(([name, applies]) =>
 const otherNodes = isNodeBefore("22.22.0") ? newerNodeTests : [];
 /** Apache ZooKeeper 3.5 has no multiRead. */
 const inapplicable = target === "apache old" ? ["each read of a multiRead has its own result or error"] : [];
+/** ZooKeeper 3.5 disconnects at each request that it lacks, and the table of cuts has no running clock to reconnect. */
+const newerServersOnly = target === "apache old" ? ["packages/coord/test/recipes/cuts.test.ts"] : [];
 /** Other systems skip the tests that need Linux. */
 const forbidsSkips = Boolean(env["CI"]) && platform === "linux";
 
@@ -78,6 +80,7 @@ export function quickProject(folders: readonly string[]): TestUserConfig {
       // Recipes must leave nothing behind on other kinds of servers, either.
       target === undefined ? "**/*.long.test.ts" : "**/!(leftovers).long.test.ts",
       ...otherTargets,
+      ...newerServersOnly,
       ...otherNodes,
     ],
     // Shared processes save a third of the time. Servers of others are started once for each process, and end with its file.

@@ -19,9 +19,12 @@ function leaseUse(acquire: Acquire, acquireRival: Acquire = acquire): RecipeUse 
   return {
     use: async (session, path, limits) => {
       const lease = await acquire(session, path, limits);
-      // A lease sets its watch only if it is held for a while.
-      await session.sync("/");
-      await lease.release();
+      try {
+        // A lease sets its watch only if it is held for a while.
+        await session.sync("/");
+      } finally {
+        await lease.release();
+      }
     },
     block: async (other, path) => {
       const lease = await acquireRival(other, path);
