@@ -115,12 +115,6 @@ for (const [name, { before, call }] of Object.entries(threadCalls)) {
   });
 }
 
-await tally.check("a thread that the main thread of 0.1.5 starts asks for a restart", () => {
-  const code = `import { Worker } from "node:worker_threads";
-new Worker("./node_modules/@tutti/runtime/dist/thread-worker.js", { workerData: {} }).on("error", (error) => console.log(error.message));`;
-  assert.match(run(code), /@tutti\/runtime was replaced.*restart the program/);
-});
-
 await tally.check("workers of a cluster find the tasks of dataset by their plain name", () => {
   assert.equal(run('console.log(typeof (await import("@tutti/dataset/worker")).runRddStage);'), "function\n");
 });

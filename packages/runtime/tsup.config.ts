@@ -29,15 +29,9 @@ const lazyAcorn: Plugin = {
   },
 };
 
-/** Only the main threads of 0.1.5 and earlier releases start the file with the plain name. */
-const pinThreadWorker: Plugin = pinEntry(
-  "thread-worker",
-  () => 'throw new Error("@tutti/runtime was replaced while this program was running; restart the program");',
-);
-
 export default packageConfig({
   entry: { ...imported, ...started },
-  esbuildPlugins: [inlinePage, lazyAcorn, joinChunks(), pinThreadWorker, lateFiles({})],
+  esbuildPlugins: [inlinePage, lazyAcorn, joinChunks(), pinEntry("thread-worker"), lateFiles({})],
   // As a dependency, every thread would load it. Its licence is in NOTICE.
   bundled: [/^eventemitter3$/],
 });

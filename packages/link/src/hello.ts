@@ -24,7 +24,7 @@ export type HelloMessage =
       readonly link: number;
       readonly nonce: string;
       readonly identity: Identity;
-      /** If both sides set it, a checksum follows the length of each record. Releases up to 0.1.9 ignore it. */
+      /** True if a checksum follows the length of each record. A peer without it is rejected. */
       readonly checksLengths?: boolean;
     }
   | { readonly kind: "proof"; readonly proof: string }
@@ -35,6 +35,8 @@ export type HelloMessage =
 export const linkVersion = 2;
 /** Maximum size of a hello. It is small, so a larger one does not come from a Tutti process. */
 export const helloBytesMax: number = 16 * 1024;
+
+export const versionRemedy = "install the same version of Tutti on both sides";
 
 const refusalCodes: ReadonlySet<string> = new Set<LinkErrorCode>([
   "wrong-protocol",
@@ -109,7 +111,7 @@ export function problemBetween(own: Identity, peer: Identity, peerLink: number):
   if (spoken < (own.oldestVersion ?? own.version) || spoken < (peer.oldestVersion ?? peer.version)) {
     return new LinkError(
       "wrong-version",
-      `version mismatch: ${peer.node} uses version ${peer.version} of ${own.protocol}, expected ${own.version}`,
+      `version mismatch: ${peer.node} uses version ${peer.version} of ${own.protocol}, expected ${own.version}; ${versionRemedy}`,
     );
   }
   if (own.cluster !== "" && peer.cluster !== "" && own.cluster !== peer.cluster) {

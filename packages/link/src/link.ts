@@ -49,10 +49,7 @@ export interface LinkParts {
   readonly options: ResolvedLinkOptions;
 }
 
-/**
- * Minimum speed of a record. Only heartbeats and small messages fill a slower one, because its length is wrong. Peers
- * up to 0.1.9 send no checksum of the length.
- */
+/** Minimum speed of a record. Only heartbeats and small messages fill a slower one, because its length is wrong. */
 const openBytesPerMs = 8;
 /** A large record arrives in full packets, which are longer than this. Shorter chunks are no progress. */
 const progressBytesMin = 256;

@@ -6,6 +6,7 @@ import { attempt, FrameRecorder, identity, proxy } from "./pair.ts";
 import { recordsOf } from "../src/frames.ts";
 import { SocketLink } from "../src/link.ts";
 import { RecordReader } from "../src/record-reader.ts";
+import { createChecksumSeal } from "../src/record-seal.ts";
 
 const secret = Buffer.from("known to both");
 
@@ -62,6 +63,26 @@ for (const [name, dialing, listening, code] of [
     await server.close();
   });
 }
+
+test("a peer of another version gets a remedy", async () => {
+  const { server, dialed } = await attempt({ identity: { ...identity, version: 2 } });
+  await expect(dialed).rejects.toThrow(/expected 1; install the same version of Tutti on both sides$/);
+  await server.close();
+});
+
+test("a peer that does not check lengths is rejected with a remedy", async () => {
+  const { server, accepted } = await attempt(
+    {},
+    {},
+    proxy((chunk, count) => {
+      if (count > 1) return chunk;
+      const hello = Buffer.from(String(chunk.subarray(8)).replace("checksLengths", "unknownMember"));
+      return Buffer.concat([chunk.subarray(0, 4), createChecksumSeal().tag([hello]), hello]);
+    }),
+  );
+  await expect(accepted).rejects.toThrow("peer n runs Tutti 0.1.9 or earlier; roll the ensemble to 0.1.10 first");
+  await server.close();
+});
 
 test("an unknown cluster matches every cluster", async () => {
   const { server, dialed, accepted } = await attempt({ identity: { ...identity, cluster: "" } });

@@ -76,8 +76,7 @@ export type { TaskContext, TaskFunction, TaskInput, TaskMemory, TaskMeter, TaskN
 export { RuntimeError, type RuntimeErrorCode, type RuntimeErrorOptions } from "./runtime-error.ts";
 export type { Refusal, RefusalReason } from "./runtime-error.ts";
 
-// For our other packages. Each has the tag `@internal`, which keeps it out of the API reference. The names stay,
-// because `@tutti/dataset` up to 0.1.5 accepts later versions of this package.
+// For our other packages. Each has the tag `@internal`, which keeps it out of the API reference.
 export { runCallback, runNative, runNativeSync, type NativeCall } from "./threads/native-calls.ts";
 export { threadPoolSize } from "./threads/thread-pool-size.ts";
 export { nativeMemoryBytes } from "./threads/native-memory.ts";

@@ -19,18 +19,15 @@ export interface GateParts {
 
 interface Peer {
   readonly link: LinkId;
-  /** undefined: none has arrived, or the peer runs a release without greetings. */
+  /** undefined: none has arrived. */
   greeting: Greeting | undefined;
   /** The reason for a rejection, which lasts as long as the link. */
   conflict: string | undefined;
-  /** Ticks since the first message that was dropped for lack of a greeting; undefined: there was none. */
-  ungreetedTicks: number | undefined;
 }
 
-/** The first byte of a note, which is sent as a greeting. It is no JSON, so release 0.1.5 ignores it. */
+/** The first byte of a note, which is sent as a greeting. No JSON begins with it. */
 const noteMark = 0;
 const tokensMax = 1024;
-const ungreetedTicksMax = 40;
 
 /**
  * A transport that hides members with another history from the protocol.
@@ -56,17 +53,12 @@ export class HistoryGate implements Transport {
 
   /** The linked members that are rejected, with the reasons. */
   get rejections(): ReadonlyMap<NodeId, string> {
-    return this.#collect(
-      ({ conflict, ungreetedTicks = 0 }, id) =>
-        conflict ?? (ungreetedTicks < ungreetedTicksMax ? undefined : tooOld(id)),
-    );
+    return this.#collect(({ conflict }) => conflict);
   }
 
   /** The linked members whose messages pass. */
   get admitted(): readonly NodeId[] {
-    const passes = ({ greeting, conflict }: Peer): boolean =>
-      !conflict && (greeting !== undefined || !this.#hasHistory);
-    return [...this.#peers].filter(([, peer]) => passes(peer)).map(([id]) => id);
+    return [...this.greetings.keys()];
   }
 
   /** Returns the greeting of a linked member, rejected or not; undefined if there is none. */
@@ -123,18 +115,10 @@ export class HistoryGate implements Transport {
     return this.#port?.writable?.(id);
   }
 
-  tick(): void {
-    for (const [id, peer] of this.#peers) {
-      if (peer.ungreetedTicks === undefined) continue;
-      peer.ungreetedTicks += 1;
-      if (peer.ungreetedTicks === ungreetedTicksMax) this.#parts.warn(tooOld(id));
-    }
-  }
-
   #peerOn(id: NodeId, link: LinkId): Peer {
     const known = this.#peers.get(id);
     if (known?.link === link) return known;
-    const peer: Peer = { link, greeting: undefined, conflict: undefined, ungreetedTicks: undefined };
+    const peer: Peer = { link, greeting: undefined, conflict: undefined };
     this.#peers.set(id, peer);
     return peer;
   }
@@ -150,7 +134,7 @@ export class HistoryGate implements Transport {
     }
     const greeting = decodeGreeting(bytes);
     if (greeting === undefined) return;
-    const peer = Object.assign(this.#peerOn(id, link), { greeting, ungreetedTicks: undefined });
+    const peer = Object.assign(this.#peerOn(id, link), { greeting });
     this.#parts.onGreetings();
     const own = this.#parts.greet();
     if (!this.#check(id, peer, own) || own.history !== undefined) return;
@@ -175,19 +159,9 @@ export class HistoryGate implements Transport {
 
   #passes(id: NodeId, { kind }: ReplicaMessage): boolean {
     const peer = this.#peers.get(id);
-    if (peer === undefined || peer.conflict !== undefined) return false;
+    if (peer?.greeting === undefined || peer.conflict !== undefined) return false;
     const { greeting } = peer;
-    if (this.#hasHistory) {
-      if (greeting === undefined) peer.ungreetedTicks ??= 0;
-      return greeting !== undefined;
-    }
-    if (greeting === undefined && this.#parts.greet().protocol !== undefined) {
-      // A release without greetings has only ZAB.
-      peer.ungreetedTicks ??= 0;
-      return false;
-    }
-    if (greeting === undefined && !this.#parts.identity.current.isUpgrade) this.#change({ isUpgrade: true });
-    if (greeting?.history === undefined) return true;
+    if (this.#hasHistory || greeting.history === undefined) return true;
     if (!this.#check(id, peer, this.#parts.greet())) return false;
     // A blank directory joins the history of its first leader, and not that of the first member that it meets.
     if (kind !== "notification" && kind !== "heartbeat") this.#change({ history: greeting.history });
@@ -198,8 +172,4 @@ export class HistoryGate implements Transport {
     this.#parts.identity.change(change);
     this.announce();
   }
-}
-
-function tooOld(id: NodeId): string {
-  return `member ${id} is rejected: its release has no history ids, and this ensemble has one; upgrade member ${id}`;
 }

@@ -115,7 +115,6 @@ export class HistoryKeeper {
 
   tick(): void {
     this.#ticks += 1;
-    this.gate.tick();
     if (this.#announcedDamage !== this.#parts.damage()) this.gate.announce();
     this.#announcedDamage = this.#parts.damage();
     const core = this.#parts.core();
@@ -196,7 +195,7 @@ export class HistoryKeeper {
     if (absent === undefined) return;
     this.#isUpgradeReported = true;
     const problem = "the ensemble has no history id, and cannot detect foreign directories";
-    warn(`${problem}, because member ${absent} is not connected; start it with this release, or remove it`);
+    warn(`${problem}, because member ${absent} is not connected; start it, or remove it`);
   }
 
   /** Warns whenever a reconfiguration gives this member another address than its options do. */

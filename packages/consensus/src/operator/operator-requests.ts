@@ -16,7 +16,7 @@ export interface ServerReport {
   /** True until the last change of members is complete and applied. */
   readonly isChanging: boolean;
   readonly addresses: Addresses;
-  /** True if lists no longer change the members. Release 0.1.3 lacks this field and the next. */
+  /** True if lists no longer change the members. */
   readonly isReconfigured?: boolean;
   /** On the leader: the servers that follow it without a vote. */
   readonly withoutVote?: readonly NodeId[];

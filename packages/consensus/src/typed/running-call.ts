@@ -59,6 +59,7 @@ export function versionInForce(): number {
  */
 export function commandTimeMs(): number {
   if (running?.timeMs !== undefined) return running.timeMs;
-  const rule = "commandTimeMs must be called in a command or migration, under a leader with a release after 0.1.5";
+  const rule =
+    "commandTimeMs must be called in a command or migration, of a call that a release after 0.1.5 has logged";
   throw new TypeError(`${rule}; a query may use Date.now()`);
 }

@@ -89,7 +89,7 @@ export class StateRepair {
     const transfer = this.#transfer;
     if (this.#replacedAt !== undefined) {
       if (applied > this.#replacedAt) this.done.resolve();
-      else if (leader !== undefined && codes.codes.get(leader) !== undefined) host.submit(emptyRequest);
+      else if (leader !== undefined && codes.codes.has(leader)) host.submit(emptyRequest);
     } else if (transfer?.position !== undefined) {
       if (applied >= transfer.position) this.#install(transfer, transfer.position, applied);
     } else if (
@@ -98,11 +98,7 @@ export class StateRepair {
       (transfer.silentTicks += 1) > retryTicks
     ) {
       this.restart();
-      if (leader === undefined) return;
-      if (codes.codes.get(leader) === undefined) {
-        const problem = `repairReplica needs a leader with a release after 0.1.5, so upgrade member ${leader}`;
-        return this.done.reject(new ConsensusError("proposal-rejected", problem));
-      }
+      if (leader === undefined || !codes.codes.has(leader)) return;
       const source = chooseSource(id, leader, codes);
       if (source === id) this.#replaced(applied);
       else if (source !== undefined) {

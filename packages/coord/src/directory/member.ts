@@ -22,7 +22,7 @@ export async function openMember(folder: string, prefix: string = "", onWatcher?
   try {
     // A pipe has no file by which others could find it.
     if (process.platform === "win32") writeFileSync(join(folder, prefix + id), "");
-    // While this file and the process exist, hosts of 0.1.5 on macOS take a refused connection for a full backlog.
+    // While this file and the process exist, a probe on macOS takes a refused connection for a full backlog.
     else if (process.platform !== "linux") writeFileSync(join(folder, boundNameOf(prefix + id)), "");
   } catch (thrown) {
     socket.close();

@@ -97,6 +97,8 @@ test("a host that no longer speaks this version is rejected, and one that still 
   writeFileSync(claim, JSON.stringify({ ...stored, protocolMin: 3, protocolMax: 3 }));
   await expect(connect({ directory })).rejects.toThrow(`process ${process.pid} on`);
   await expect(connect({ directory })).rejects.toThrow("upgrade @tutti/coord");
+  writeFileSync(claim, JSON.stringify({ ...stored, protocolMin: 1, protocolMax: 1 }));
+  await expect(connect({ directory })).rejects.toThrow("too old: stop it, and upgrade its @tutti/coord");
 });
 
 test("a lease is lost with a warning if the directory is removed while it is in use", async () => {

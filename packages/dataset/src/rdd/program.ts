@@ -82,7 +82,7 @@ export interface ElementStep {
   readonly fn: number;
   /**
    * Set if this step turns the groups of the source into the rows of a join. A task may then do both through a hash
-   * table. Earlier releases ignore it, and get the same rows.
+   * table.
    */
   readonly join?: JoinKind;
 }
@@ -130,10 +130,7 @@ export type PartitionStep =
   /** Sends the rows as lines through a program. */
   | { readonly kind: "pipe"; readonly command: string; readonly args: readonly string[] };
 
-/**
- * Describes a function over a whole partition, so that a task can compute its result batch by batch. Workers up to
- * 0.1.6 ignore the description, and call the function.
- */
+/** Describes a function over a whole partition, so that a task can compute its result batch by batch. */
 export type Summary<Fn> =
   /** The first rows in the order of the keys that `fn` returns. */
   | { readonly kind: "extremes"; readonly fn: Fn; readonly count: number; readonly direction: 1 | -1 }

@@ -41,7 +41,7 @@ export function registerCloneZero(): void {
   cloning.register(cloneValue);
 }
 
-/** Returns `cloneValue` in a form for the functions of tasks. Workers up to 0.1.7 have no registry for it. */
+/** Returns `cloneValue` in a form for the functions of tasks. */
 export function zeroMaker(zero: PackedValue): () => unknown {
   const { value } = zero;
   if (typeof value !== "object") return () => value;

@@ -83,7 +83,7 @@ test("a detached iterator warns only if it repeats a shuffle", async () => {
   expect(await warningsOf(numbers.repartition(2))).toEqual([expect.stringContaining("detached jobs cannot keep")]);
 });
 
-test("detached jobs keep all their shuffles, and jobs with side effects keep the last one", async () => {
+test("detached jobs keep all their shuffles", async () => {
   const driver = await cluster.comeBack();
   const stageCounts = async (executor: ReturnType<typeof driver.detachedAs>) => {
     const run = vi.spyOn(executor, "run");
@@ -94,7 +94,7 @@ test("detached jobs keep all their shuffles, and jobs with side effects keep the
     return run.mock.calls.map(([job]) => job.stages.length);
   };
   expect(await stageCounts(driver.detachedAs("stages"))).toEqual([4, 4]);
-  expect(await stageCounts(driver)).toEqual([2, 3]);
+  expect(await stageCounts(driver)).toEqual([2, 2]);
 });
 
 test("only a cache without a shuffle may be repaired in parts, and its context frees both kinds", async () => {

@@ -31,8 +31,7 @@ export const tags = {
 
 /**
  * - `stored`: the form of object files. It never changes.
- * - `portable`: it also lists protected dictionaries, which releases up to 0.1.8 read as plain objects. It serves the
- *   results of clusters, and workers up to 0.1.7.
+ * - `portable`: it also lists protected dictionaries. It serves the results of clusters, which may be stored.
  * - `extended`: it has more kinds of columns, and never outlives its executor.
  */
 export type BlockForm = "stored" | "portable" | "extended";

@@ -20,7 +20,7 @@ export interface DroppedKinds {
  * @internal
  */
 export interface PackedValue<T = unknown> extends Packed<T> {
-  /** Releases up to 0.1.8 ignore it. undefined: the value has no such parts. */
+  /** undefined: the value has no such parts. */
   readonly kinds?: DroppedKinds;
 }
 

@@ -173,8 +173,7 @@ export interface StageReport {
   /** Rows that its tasks wrote or returned. */
   readonly rowCount: number;
   /**
-   * Size of the outputs of a stage with `keepAs`. undefined: they are empty or in the heap, or the executor is a master
-   * up to 0.1.8 or Spark.
+   * Size of the outputs of a stage with `keepAs`. undefined: they are empty or in the heap, or the executor is Spark.
    * @internal
    */
   readonly keptBytes?: number;

@@ -21,7 +21,7 @@ export type MasterRecord =
   | ({ readonly kind: "ended"; readonly job: string } & LoggedEnd)
   /** The result of this job was deleted. */
   | { readonly kind: "forgotten"; readonly job: string }
-  /** Replaces the receipt of an ended job. Releases up to 0.1.9 ignore it. */
+  /** Replaces the receipt of an ended job. */
   | { readonly kind: "receipt"; readonly job: string; readonly receipt: string }
   /** Outputs that outlive their job. */
   | {

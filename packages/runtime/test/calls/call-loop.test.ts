@@ -1,5 +1,5 @@
 import { EventEmitter } from "eventemitter3";
-import { expect, test, vi } from "vitest";
+import { expect, test } from "vitest";
 import type { CallLane } from "../../src/calls/call-lane.ts";
 import { CallLoop } from "../../src/calls/call-loop.ts";
 
@@ -26,27 +26,4 @@ test.each([
   sizes.length = 0;
   await Promise.all([loop.start(call, options).result, loop.start(call, options).result]);
   expect(sizes).toEqual(expected);
-});
-
-test.for([true, false])("runTimeoutMs warns unless the worker reports the start of a call: %s", async (reports) => {
-  const warn = vi.fn();
-  vi.spyOn(process, "emitWarning").mockReturnValue();
-  const lane: CallLane<object> = {
-    isSerialized: true,
-    logger: { ...console, warn },
-    slotCount: () => 1,
-    prepare: (fn) => fn,
-    forget: () => undefined,
-    run(_, { onNote }) {
-      const end = Promise.resolve().then(() => {
-        if (reports) onNote({ kind: "started", index: 0 });
-        return { answers: [{ kind: "value", value: 0 } as const], ranMs: 0 };
-      });
-      return { end, abandon: () => undefined };
-    },
-  };
-  const loop = new CallLoop(lane, new EventEmitter());
-  for (const options of [{}, { runTimeoutMs: 60_000 }, { runTimeoutMs: 60_000 }])
-    await loop.start({ code: {}, args: [], index: 0 }, options).result;
-  expect(warn.mock.calls).toEqual(reports ? [] : [[expect.stringMatching(/TUTTI_IGNORED_OPTION.*runTimeoutMs/)]]);
 });

@@ -27,7 +27,7 @@ function join(name: string, slots = 1): void {
     destroy: () => undefined,
   } satisfies Link;
   pool.register(link);
-  const what = { running: [], done: [], has: [], isDraining: false };
+  const what = { running: [], done: [], has: [], packages: [], isDraining: false };
   listener?.frame(encodeMessage({ kind: "register", worker: name, linkNumber: 1, ...what }));
 }
 

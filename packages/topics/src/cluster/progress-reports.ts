@@ -17,7 +17,6 @@ export function encodeProgress({ term, serial }: Progress, space: ReportedSpace 
   return bytes;
 }
 
-/** Members of earlier releases report no space. */
 export function decodeProgress(bytes: Uint8Array): Progress & { readonly space: ReportedSpace | undefined } {
   const space = bytes.length < 28 ? undefined : { freeBytes: readInt64(bytes, 12), reserveBytes: readInt64(bytes, 20) };
   return { term: readUint32(bytes, 0), serial: readInt64(bytes, 4), space };

@@ -117,7 +117,7 @@ test("an old client sends its token without a head", async () => {
   expect((await callsOver(socket)("listGroups", 0, { states: [], types: [] })).error).toBe(0);
 });
 
-test("a user cannot fetch as a member, but members of earlier releases can without SASL", async () => {
+test("a client cannot fetch as a member, with or without SASL", async () => {
   const position = {
     partition: 0,
     offset: 0,
@@ -146,7 +146,7 @@ test("a user cannot fetch as a member, but members of earlier releases can witho
   await client.send(`\0ada\0${password}`);
   expect(await copy(client.call)).toEqual([31, false]);
   await using plain = await startKafkaServer({ topics: server.topics });
-  expect(await copy(callsOver(await dial(plain)))).toEqual([0, true]);
+  expect(await copy(callsOver(await dial(plain)))).toEqual([31, false]);
 });
 
 test("frames, time and connections are bounded until the login, and not after it", async () => {

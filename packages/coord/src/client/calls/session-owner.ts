@@ -8,10 +8,7 @@ import type { CallOptions, Session } from "../session/session.ts";
 /** Position of the process id in the id of a member. */
 const pidOffset = 4;
 
-/**
- * Returns the process id of a session in a shared directory, or `ended`. undefined: a server, or a host of 0.1.5, does
- * not know it.
- */
+/** Returns the process id of a session in a shared directory, or `ended`. undefined: a server does not know it. */
 export async function readOwner(
   session: Session,
   sessionId: bigint,

@@ -182,7 +182,7 @@ describe("a session", () => {
   });
 
   test("of a directory never gives up by time", () => {
-    const world = new World({ directory: { protocolVersion: 1, password, pingMs: 1000 } }).connect();
+    const world = new World({ directory: { protocolVersion: 2, password, pingMs: 1000 } }).connect();
     expect(new Set(world.until(100_000).map((one) => one.split(" ")[1]))).toEqual(new Set(["ping"]));
     expect(world.step({ kind: "lost" })).toEqual(["suspended", "interrupt", "dial 0"]);
     expect(world.until(1e12)).toEqual([]);

@@ -6,7 +6,7 @@ export const changedDataId = "tutti:changed-data";
 
 /**
  * The start of a call of {@link changedDataFunction} in a statement. A connection replaces it before it runs the
- * statement. Workers of releases up to 0.1.6 do not, so it must be valid as it is, with a result that is not NULL.
+ * statement.
  */
 export const changedDataCall: string = `/*${changedDataId}*/concat(`;
 

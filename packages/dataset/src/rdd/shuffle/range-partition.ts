@@ -7,16 +7,10 @@ import { compareKeys } from "./sort-order.ts";
 /** Size of each partition's sample: twenty keys for each of fifty slices, as in Spark. */
 const sampledKeysMax = 1000;
 
-/**
- * `[rowCountMark, rowCount]` follows the sample of a partition that has more rows than keys were sampled. It is a valid
- * key, because workers up to 0.1.6 take it for one.
- */
+/** `[rowCountMark, rowCount]` follows the sample of a partition that has more rows than keys were sampled. */
 const rowCountMark = "\0tutti: rows of the sample";
 
-/**
- * Partitions whose sizes differ by less than this factor count as equal. Their bounds are even enough, and stay those
- * of 0.1.6.
- */
+/** Partitions whose sizes differ by less than this factor count as equal. Their bounds are even enough. */
 const unevenRatio = 1.5;
 
 export interface KeySampler {

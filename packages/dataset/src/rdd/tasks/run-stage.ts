@@ -40,8 +40,7 @@ export async function runRddStage(context: TaskContext): Promise<TaskOutput> {
 }
 
 /**
- * Runs a stage that has inlined stages or writes compressed files. Workers up to 0.1.6 would ignore both, so they must
- * not find its task.
+ * Runs a stage that writes compressed files. Detached jobs store this name, and a master recognizes them by it.
  * @internal
  */
 export async function runRddStage2(context: TaskContext): Promise<TaskOutput> {

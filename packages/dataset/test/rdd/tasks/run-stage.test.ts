@@ -86,7 +86,7 @@ test.each<[string, Program]>([
   ["takeSample", (rdd) => rdd.takeSample(3, 5)],
   ["treeReduce", (rdd) => rdd.treeReduce(add)],
   ["treeAggregate", (rdd) => rdd.treeAggregate(1, { add, merge: add })],
-])("%s has the same result on workers up to 0.1.6, which ignore summaries", async (_, program) => {
+])("%s has the same result by its summary as by its function", async (_, program) => {
   const stage = (await jobOf(program)).stages[0]!;
   const args = stage.args as StageProgram;
   const branches = args.branches.map((branch) => ({

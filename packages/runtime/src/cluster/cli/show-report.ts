@@ -45,7 +45,7 @@ export function showJob(job: JobReport, wallMs: number): string {
   return head + table(Object.keys(stageColumns), rows);
 }
 
-/** undefined: no task has ended, or the master runs an earlier release. */
+/** undefined: no task has ended. */
 const stageColumns: Readonly<Record<string, (stage: JobStageReport) => Cell | undefined>> = {
   stage: ({ stage }) => stage,
   "what it does": ({ name }) => name,

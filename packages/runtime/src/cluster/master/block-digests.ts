@@ -23,7 +23,7 @@ export function inputSuffix(inputs: readonly (readonly ClusterBlock[])[]): strin
   return words.length === 0 ? "" : `_${digestOf(words)}`;
 }
 
-/** Returns the {@link inputSuffix} of an id. Masters up to 0.1.7 add none, so their inputs count as different. */
+/** Returns the {@link inputSuffix} of an id. */
 export function inputSuffixOf(taskId: string): string {
   return /_[0-9a-f]+$/.exec(taskId)?.[0] ?? "";
 }

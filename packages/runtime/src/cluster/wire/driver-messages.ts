@@ -47,10 +47,7 @@ export type FromDriver =
   /** Confirms that the driver has received the end of this job. */
   | { readonly kind: "received"; readonly request: string }
   | { readonly kind: "release"; readonly key: string }
-  /**
-   * The packages that the driver's functions use. Sent before the work that needs new ones. Releases up to 0.1.6 ignore
-   * it.
-   */
+  /** The packages that the driver's functions use. Sent before the work that needs new ones. */
   | { readonly kind: "packages"; readonly packages: readonly PackageVersion[] }
   | { readonly kind: "stream"; readonly report: StreamReport }
   | { readonly kind: "bye" }
@@ -64,7 +61,7 @@ export type MasterQuestion =
   | { readonly kind: "forget"; readonly job: string }
   | ReceiptQuestion;
 
-/** Asks for the receipts of the requests with a prefix. Releases up to 0.1.9 send their report without receipts. */
+/** Asks for the receipts of the requests with a prefix. */
 export interface ReceiptQuestion {
   readonly kind: "receipts";
   readonly prefix: string;
@@ -97,7 +94,7 @@ export type DetachAnswer = NamedJob | { readonly error: PortableError };
 export interface NamedJob {
   readonly job: string;
   readonly earlier?: EarlierJob;
-  /** The job that this one repeats, because its result was deleted. Releases up to 0.1.9 ignore it. */
+  /** The job that this one repeats, because its result was deleted. */
   readonly expired?: string;
 }
 

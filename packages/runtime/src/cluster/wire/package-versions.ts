@@ -1,12 +1,13 @@
+import { createRequire } from "node:module";
 import { installedFolderOf, manifestIn, packageFolderOf, type Manifest } from "../../shipping/project/project-paths.ts";
 import { PackageSet, type PackageVersion } from "./used-packages.ts";
 
-/** Field of a member's introduction with the versions of its packages, as JSON. Earlier releases do not send it. */
+/** Field of a member's introduction with the versions of its packages, as JSON. */
 export const packagesField = "packages";
 
 type Versions = Readonly<Record<string, string>>;
 
-/** They run parts of each other's jobs, so their versions must be compatible. */
+/** They run parts of each other's jobs, so their versions must be equal. */
 const ownPackages: readonly string[] = ["@tutti/runtime", "@tutti/dataset"];
 
 /** The introduction has 16 KiB. */
@@ -30,11 +31,19 @@ function versionsOf(names: readonly string[]): readonly PackageVersion[] {
   });
 }
 
+/** Returns this package, which the working directory may not have. Empty: it is bundled into the program. */
+function runningRuntime(): readonly PackageVersion[] {
+  try {
+    return [createRequire(import.meta.url)("@tutti/runtime/package.json") as PackageVersion];
+  } catch {
+    return [];
+  }
+}
+
 /** Returns the installed versions of Tutti's packages and of the program's dependencies. */
 export function installedVersions(): Versions {
-  return Object.fromEntries(
-    versionsOf(directNames().slice(0, packagesMax)).map(({ name, version }) => [name, version]),
-  );
+  const packages = [...versionsOf(directNames().slice(0, packagesMax)), ...runningRuntime()];
+  return Object.fromEntries(packages.map(({ name, version }) => [name, version]));
 }
 
 /**
@@ -51,15 +60,9 @@ export function installedPackages(): readonly PackageVersion[] {
 }
 
 /** Returns the packages in the introduction of a member. */
-export function introducedPackages(about: Readonly<Record<string, string>> = {}): readonly PackageVersion[] {
+function introducedPackages(about: Readonly<Record<string, string>> = {}): readonly PackageVersion[] {
   const versions = JSON.parse(about[packagesField] ?? "{}") as Versions;
   return Object.entries(versions).map(([name, version]) => ({ name, version }));
-}
-
-/** Before 1.0, a minor release may be incompatible. */
-function seriesOf(version: string): string {
-  const [major, minor] = version.split(".");
-  return major === "0" ? `0.${minor}` : `${major}`;
 }
 
 export interface VersionDifferences {
@@ -74,7 +77,7 @@ export function compareVersions(own: Versions, about: Readonly<Record<string, st
     .filter(({ name, version }) => Object.hasOwn(own, name) && own[name] !== version)
     .map(({ name, version }) => ({
       text: `${name} ${version} instead of the master's ${own[name]}`,
-      isIncompatible: ownPackages.includes(name) && seriesOf(version) !== seriesOf(own[name] ?? ""),
+      isIncompatible: ownPackages.includes(name),
     }));
   const texts = (wanted: boolean): string[] =>
     differing.flatMap((one) => (one.isIncompatible === wanted ? one.text : []));

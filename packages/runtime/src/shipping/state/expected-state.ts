@@ -49,8 +49,8 @@ export interface ExpectedState {
   readonly timeZone: string | undefined;
   readonly locale: string | undefined;
   /**
-   * The state behind the methods of registered classes. It stands apart, because workers up to 0.1.8 cannot follow its
-   * routes, and because the job may have no instance of these classes.
+   * The state behind the methods of registered classes. It stands apart, because the job may have no instance of these
+   * classes.
    */
   readonly ofClasses?: ExpectedState;
 }

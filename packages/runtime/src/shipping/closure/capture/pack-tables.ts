@@ -1,5 +1,4 @@
-// Puts the plain tables of a graph into one piece of V8's format. It uses only nodes that every release reads, because
-// workers of earlier releases run the graph, and detached jobs store it. The nodes mean:
+// Puts the plain tables of a graph into one piece of V8's format. Detached jobs store the graph. The nodes mean:
 //
 //     const parts = v8.deserialize(bytes);
 //     const users = Reflect.get(parts, 0);

@@ -191,7 +191,7 @@ export type GraphNode =
       readonly of: Slot;
       readonly data: Slot;
       readonly valueCount?: number;
-      /** Graphs with the same text may share the value. Earlier releases ignore it. */
+      /** Graphs with the same text may share the value. */
       readonly reuseAs?: string;
     };
 
