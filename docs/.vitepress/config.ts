@@ -4,7 +4,6 @@ import llmstxt from "vitepress-plugin-llms";
 import { repositoryUrl } from "../../scripts/release/stage-package.mjs";
 import { apiSidebars } from "./api-sidebar.ts";
 import { guideGroups, guideParts, guideSidebars } from "./guide-sidebar.ts";
-import { writeRedirects } from "./redirects.ts";
 
 /** undefined: a checkout without a remote does not know the address of the repository, so pages have no links to it. */
 const repository = repositoryUrl();
@@ -25,7 +24,6 @@ export default defineConfig({
   srcExclude: ["**/node_modules/**"],
   // Otherwise every page contains all sidebars.
   metaChunk: true,
-  buildEnd: ({ outDir }) => writeRedirects(outDir, base),
   markdown: {
     config(markdown) {
       // Links work in the repository, where they lead to the README of an example or to a documented declaration. The site has pages for
@@ -59,7 +57,7 @@ export default defineConfig({
                 const isCode = page.includes("/api/errors") && title.includes("-") && title.split("-").includes(term);
                 return isName ? 0.8 : isCode ? 0.6 : 0.05;
               }
-              if (/\/(design|contributing)\/|\/(measured|earlier-releases)\./.test(page)) return 0.1;
+              if (/\/(design|contributing)\/|\/measured\./.test(page)) return 0.1;
               // The sections of an example that are named like files have its source.
               if (page.includes("/examples/")) return /\.\w+$/.test(title) ? 0.1 : 1.1;
               // The top of a guide introduces its subject.

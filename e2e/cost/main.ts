@@ -1,8 +1,10 @@
-// Compares the cost of programs on the working tree with that on the last release. Both are installed as users install them.
+// Compares the cost of programs on the working tree with that on the previous release. Both are installed as users install them.
 //
 //     npm run bench -- cost [--old RELEASE] [--new RELEASE] [--only PATTERN] [--rounds 3]
 //
 // A program fails if its result differs, or if a figure is above 1.25 times the old one in two series of rounds.
+// e2e/installed/exceptions.ts can allow a higher ratio.
+import assert from "node:assert/strict";
 import { globSync, readFileSync } from "node:fs";
 import { stripTypeScriptTypes } from "node:module";
 import path from "node:path";
@@ -10,13 +12,16 @@ import { parseArgs } from "node:util";
 import { cachedDirectory } from "@tutti/testkit";
 import { writeInputs } from "../../packages/dataset/bench/rdd-jobs/inputs.ts";
 import { root } from "../../scripts/release/published-packages.mjs";
+import { costExceptions } from "../installed/exceptions.ts";
 import { createProject, type Project } from "../installed/project.ts";
 import { releaseTree } from "../installed/release-tree.ts";
-import { releases } from "../installed/releases.ts";
+import { previousRelease, releases } from "../installed/releases.ts";
 import { tarballs } from "../installed/tarballs.ts";
 import type { Cost } from "./run-program.ts";
 
 const ratioMax = 1.25;
+/** An exception is stale below this ratio. It leaves room for noise. */
+const exceptedRatioMin = 1.1;
 
 /** Smaller differences are noise, whatever their ratio. */
 const differencesMin = { cpuMs: 50, peakMb: 10, heapMb: 3 } as const;
@@ -27,7 +32,7 @@ const sources = ["e2e/cost/{run-program,*-programs}.ts", "packages/dataset/bench
 
 const { values } = parseArgs({
   options: {
-    old: { type: "string", default: Object.keys(releases).at(-1) as string },
+    old: { type: "string", default: previousRelease },
     new: { type: "string" },
     only: { type: "string", default: "" },
     rounds: { type: "string", default: "3" },
@@ -53,6 +58,7 @@ function install(packages: readonly string[]): Project {
   return project;
 }
 
+const exceptions = values.old === previousRelease ? costExceptions : [];
 const before = install(tarballsOf(values.old));
 const after = install(values.new === undefined ? tarballs() : tarballsOf(values.new));
 const inputs = createProject().folder;
@@ -83,7 +89,9 @@ function compare(name: string): readonly string[] {
     const leastOf = (costs: readonly Cost[]): number => Math.min(...costs.map((cost) => cost[figure]));
     const was = leastOf(old);
     const is = leastOf(now);
-    if (is > ratioMax * was && is - was > differencesMin[figure]) problems.push(figure);
+    const excepted = exceptions.find(({ program }) => program === name)?.ratiosMax[figure];
+    if (is > (excepted ?? ratioMax) * was && is - was > differencesMin[figure]) problems.push(figure);
+    if (excepted !== undefined && is < exceptedRatioMin * was) problems.push(`stale exception of ${figure}`);
     return `${(is / was).toFixed(2)} (${is.toFixed(0)})`.padStart(14);
   });
   console.log(name.padEnd(60), ...cells, problems.join(" "));
@@ -91,7 +99,10 @@ function compare(name: string): readonly string[] {
 }
 
 run(before, "write sales", inputs);
-const names = (run(after) as readonly string[]).filter((name) => new RegExp(values.only).test(name));
+const allNames = run(after) as readonly string[];
+for (const { program } of exceptions)
+  assert.ok(allNames.includes(program), `the exception "${program}" names no program`);
+const names = allNames.filter((name) => new RegExp(values.only).test(name));
 console.log(
   `beside ${values.old}`.padEnd(60),
   ...["CPU (ms)", "peak (MB)", "heap (MB)"].map((one) => one.padStart(14)),

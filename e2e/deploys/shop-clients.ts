@@ -41,10 +41,8 @@ export class ShopClients {
 
   async #run(client: number): Promise<void> {
     while (!this.#isPaused && this.failure === undefined) {
-      // A member of 0.1.5 does not report its commands, so it would stop at a new one.
-      const mayGift = this.#members().every(({ settings }) => settings.release === "current");
       const call = { client, sequence: (this.#sequence += 1), count: this.#below(10) };
-      const outcome = await this.#outcomeOf(call, mayGift && this.#below(10) === 0);
+      const outcome = await this.#outcomeOf(call, this.#below(10) === 0);
       if (outcome === undefined) continue;
       if (this.#below(20) === 0)
         assert.deepEqual((await this.#outcomeOf(call, false)) ?? outcome, outcome, "a retry differs");

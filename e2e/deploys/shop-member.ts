@@ -4,7 +4,7 @@ import { pathToFileURL } from "node:url";
 import type * as Consensus from "../../packages/consensus/src/index.ts";
 
 export interface Code {
-  readonly release: "0.1.5" | "current";
+  readonly release: "previous" | "current";
   readonly version: number;
   /** True if a rule has changed without a new version. */
   readonly isFaulty?: boolean;
@@ -87,7 +87,7 @@ const replica = await tutti
     storage: tutti.createFileDisk(settings.directory),
     transport: await tutti.createTcpTransport({ id, listen: addressOf(id), addressOf }),
     snapshotEntries: 3000,
-    ...(settings.release === "current" && { stopsOnDifference: true }),
+    stopsOnDifference: true,
   })
   .catch(exitWith);
 void replica.stopped.then((error) => error && exitWith(error));

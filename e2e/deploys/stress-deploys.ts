@@ -1,5 +1,5 @@
 // Deploys and rolls back releases of Tutti and versions of a typed machine, under load and kills. Each round takes a new
-// ensemble from release 0.1.5 to the third version. The release runs from its sources in the history:
+// ensemble from the previous release to the third version. The release runs from its sources in the history:
 //
 //   npm run test:stress -- deploys [--minutes 10] [--seed 1] [--steps 6]
 import assert from "node:assert/strict";
@@ -11,6 +11,7 @@ import { parseArgs } from "node:util";
 import { createTally, freePorts } from "@tutti/testkit";
 import { createPrng } from "../../packages/stdx/src/prng.ts";
 import { releaseSources } from "../installed/release-tree.ts";
+import { previousRelease } from "../installed/releases.ts";
 import { root } from "../../scripts/release/published-packages.mjs";
 import { MemberProcess } from "./member-process.ts";
 import { ShopClients } from "./shop-clients.ts";
@@ -25,9 +26,9 @@ const { values } = parseArgs({
 });
 const chance = createPrng(Number(values.seed));
 const below = (bound: number): number => chance.nextBelow(bound);
-const trees = { "0.1.5": releaseSources("0.1.5"), current: root };
+const trees = { previous: releaseSources(previousRelease), current: root };
 // Each start would otherwise strip the types of all sources again.
-process.env["NODE_COMPILE_CACHE"] ??= path.join(trees["0.1.5"], "compile-cache");
+process.env["NODE_COMPILE_CACHE"] ??= path.join(trees.previous, "compile-cache");
 const ids = [1, 2, 3] as const;
 /** Much longer than an election on a busy machine. */
 const patienceMs = 60_000;
@@ -54,7 +55,7 @@ class Round {
 
   async run(): Promise<void> {
     try {
-      await Promise.all(ids.map((id) => this.#start(id, { release: "0.1.5", version: 1 })));
+      await Promise.all(ids.map((id) => this.#start(id, { release: "previous", version: 1 })));
       this.#clients.start();
       await this.#progress();
       // The third member holds the switch back, so the others may have any code.
@@ -123,7 +124,7 @@ class Round {
   /** Replaces one member. The other two must serve calls meanwhile. */
   async #replace(id: number, code: Code): Promise<void> {
     const before = this.#codeOf(id);
-    const isRollback = code.version < before.version || (code.release === "0.1.5" && before.release === "current");
+    const isRollback = code.version < before.version || (code.release === "previous" && before.release === "current");
     if (isRollback) counts.rollbacks += 1;
     await this.#end(id, below(2) === 0 ? "kill" : "close");
     await this.#progress();

@@ -13,20 +13,22 @@ export function exampleFolders(tree: string): readonly string[] {
     .map((file) => path.join(tree, file, ".."));
 }
 
+export function exampleTitle(folder: string): string {
+  return `examples/${path.basename(folder)}`;
+}
+
 interface ExampleOptions {
   readonly tally: Tally;
   /** True to store the output as the expected output. */
   readonly writes?: boolean;
   /** True if an example must not warn of its input or output. */
   readonly isQuiet?: boolean;
-  /** Replacements for lines of the expected output. */
-  readonly changedLines?: ReadonlyMap<string, string>;
 }
 
 /** Runs copies of examples on the installed tarballs, and compares their output. */
 export async function runExamples(
   folders: readonly string[],
-  { tally, writes = false, isQuiet = false, changedLines }: ExampleOptions,
+  { tally, writes = false, isQuiet = false }: ExampleOptions,
 ): Promise<void> {
   const project = createProject(packagesFor(folders));
   for (const folder of folders) {
@@ -36,11 +38,10 @@ export async function runExamples(
     // Some examples read data files of their dependencies by path.
     symlinkSync(path.join(project.folder, "node_modules"), path.join(cwd, "node_modules"), "junction");
     const startedMs = performance.now();
-    await tally.check(`examples/${name}`, async () => {
+    await tally.check(exampleTitle(folder), async () => {
       const output = await runProgram(["src/main.ts"], { cwd, isQuiet, isStrict: isQuiet });
       if (writes) writeFileSync(path.join(folder, "expected.txt"), output);
-      const expected = readFileSync(path.join(folder, "expected.txt"), "utf8").split("\n");
-      assert.equal(output, expected.map((line) => changedLines?.get(line) ?? line).join("\n"));
+      assert.equal(output, readFileSync(path.join(folder, "expected.txt"), "utf8"));
     });
     console.log(`${name}: ${((performance.now() - startedMs) / 1000).toFixed(1)} s`);
   }

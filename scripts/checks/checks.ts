@@ -68,7 +68,7 @@ export function listChecks({ isShort }: { readonly isShort: boolean }): readonly
     { name: "lint", group: "quick", commands: [script("lint")], lane: "sources" },
     { name: "format", group: "quick", commands: [script("format", "--check")], lane: "sources" },
     { name: "tidy", group: "quick", commands: [script("tidy")], lane: "exports" },
-    { name: "api", group: "quick", commands: [script("api"), script("api:compare")], lane: "exports" },
+    { name: "api", group: "quick", commands: [script("api")], lane: "exports" },
     {
       name: "workflows",
       group: "quick",

@@ -160,11 +160,11 @@ export const stressSuites: readonly Suite[] = [
   {
     kind: "stress",
     name: "directory",
-    about: "kills, pauses and restarts services and commands that share a directory, also of the last release",
+    about: "kills, pauses and restarts services and commands that share a directory, also of the previous release",
     program: "packages/coord/test/directory/main.ts",
-    sample: "--minutes 0 --faults 9 --beside 0.1.5",
-    nightly: "--beside 0.1.5",
-    short: "--minutes 1 --faults 20 --beside 0.1.5",
+    sample: "--minutes 0 --faults 9 --beside previous",
+    nightly: "--beside previous",
+    short: "--minutes 1 --faults 20 --beside previous",
   },
   {
     kind: "stress",
@@ -203,7 +203,8 @@ export const stressSuites: readonly Suite[] = [
   {
     kind: "stress",
     name: "deploys",
-    about: "deploys and rolls back versions of a typed machine under load and kills, with members of release 0.1.5",
+    about:
+      "deploys and rolls back versions of a typed machine under load and kills, with members of the previous release",
     program: "e2e/deploys/stress-deploys.ts",
     sample: "--minutes 0 --steps 2",
     nightly: "--minutes 10",

@@ -366,16 +366,15 @@ export const suites: readonly Suite[] = [
   {
     kind: "interop",
     name: "releases",
-    about: "the documented programs and the examples of each release, on today's tarballs",
+    about: "the documented programs and the examples of the previous release, on today's tarballs",
     program: "e2e/installed/check-releases.ts",
     sample: "--sample",
     nightly: "",
-    short: "--only 0.1.0",
   },
   {
     kind: "interop",
     name: "upgrade",
-    about: "rolling upgrades of ensembles of 0.1.2 and of the last release, under load",
+    about: "rolling upgrades of ensembles of the previous release, under load",
     program: "e2e/ensembles/check-upgrade.ts",
     tools: ["openssl"],
     nightly: "",

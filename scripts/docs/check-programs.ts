@@ -1,10 +1,12 @@
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { globSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
 import path from "node:path";
 import type { Tally } from "@tutti/testkit";
 import { compile, compileAsNewProject } from "../../e2e/installed/compile.ts";
-import type { Project } from "../../e2e/installed/project.ts";
+import { createProject, projectIn, type Project } from "../../e2e/installed/project.ts";
 import { runProgram } from "../../e2e/installed/run-program.ts";
+import { doctestPackages } from "../../e2e/installed/tarballs.ts";
+import { root, sourceCondition } from "../release/published-packages.mjs";
 import { isFirstExample, type DocumentProgram } from "./document-programs.ts";
 
 export interface ProgramCheck {
@@ -21,18 +23,27 @@ export interface ProgramCheck {
   readonly isReleased?: boolean;
 }
 
+/** Returns a project with the installed tarballs, or one that resolves the packages to their sources. */
+export function programProject(usesSources: boolean): Pick<ProgramCheck, "project" | "conditions" | "declarations"> {
+  if (!usesSources) return { project: createProject(doctestPackages()) };
+  const project = projectIn(path.join(root, "examples/doctest/.gen"));
+  rmSync(project.folder, { recursive: true, force: true });
+  const declarations = globSync("packages/*/src/**/*.d.ts", { cwd: root }).map((file) => path.join(root, file));
+  return { project, conditions: [sourceCondition], declarations };
+}
+
 /** Compiles programs, runs each in an empty folder, and compares what it prints. A first example runs twice in its folder. */
 export async function checkPrograms(programs: readonly DocumentProgram[], check: ProgramCheck): Promise<void> {
   const { project, tally, conditions = [], declarations = [] } = check;
   project.write("show-value.ts", readFileSync(path.join(import.meta.dirname, "show-value.ts"), "utf8"));
   for (const program of programs) project.write(fileOf(program), program.code);
-  await tally.check("the programs compile", () =>
-    compile(project, [...programs.map(fileOf), ...declarations], { customConditions: conditions }),
+  checkCompilation("the programs compile", programs, tally, (files) =>
+    compile(project, [...files, ...declarations], { customConditions: conditions }),
   );
-  const guides = programs.filter(({ title }) => /^(?:README\.md|docs\/guide\/)/.test(title)).map(fileOf);
+  const guides = programs.filter(({ title }) => /^(?:README\.md|docs\/guide\/)/.test(title));
   if (guides.length > 0)
-    await tally.check("the guide compiles under the configuration of tsc --init", () =>
-      compileAsNewProject(project, [...guides, ...declarations], conditions),
+    checkCompilation("the guide compiles under the configuration of tsc --init", guides, tally, (files) =>
+      compileAsNewProject(project, [...files, ...declarations], conditions),
     );
   const runnable = programs.filter(({ isRun }) => isRun);
   const queue = runnable.entries();
@@ -43,6 +54,29 @@ export async function checkPrograms(programs: readonly DocumentProgram[], check:
     }
   };
   await Promise.all(Array.from({ length: availableParallelism() }, work));
+}
+
+/** Counts each error of the compiler against its program. `name` gets all other errors. */
+function checkCompilation(
+  name: string,
+  programs: readonly DocumentProgram[],
+  tally: Tally,
+  compileFiles: (files: readonly string[]) => void,
+): void {
+  let output = "";
+  try {
+    compileFiles(programs.map(fileOf));
+  } catch (thrown) {
+    output = String(thrown);
+  }
+  const errors = new Set(output.match(/^.*\berror TS\d+:.*(?:\n .*)*/gm));
+  const hasOnlyErrors = output === "" || errors.size > 0;
+  for (const program of programs) {
+    const own = [...errors].filter((error) => error.startsWith(`${fileOf(program)}(`));
+    for (const error of own) errors.delete(error);
+    if (own.length > 0 || !program.isRun) tally.record(program.title, own.join("\n") || undefined);
+  }
+  tally.record(name, hasOnlyErrors && errors.size === 0 ? undefined : output);
 }
 
 function fileOf({ title }: DocumentProgram): string {

@@ -1,4 +1,4 @@
-// Opens the built site in Chromium, as on a desktop and on a phone, and checks its search, its redirects and that no page is too wide:
+// Opens the built site in Chromium, as on a desktop and on a phone, and checks its search and that no page is too wide:
 // `npm run test:stress -- site [guide/rdd.html] [--pictures FOLDER]`. Without names it opens all pages.
 // `--pictures` stores pictures of the named pages in both themes, of a section if the name has an anchor.
 import { existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -7,7 +7,6 @@ import type { AddressInfo } from "node:net";
 import path from "node:path";
 import { parseArgs } from "node:util";
 import { createTally, openBrowser, type BrowserPage, type Tally } from "@tutti/testkit";
-import { movedGuides } from "../../docs/.vitepress/redirects.ts";
 
 const site = path.resolve(import.meta.dirname, "../../docs/.vitepress/dist");
 /** The path for which the site was built. Nothing is served outside it. */
@@ -77,7 +76,6 @@ try {
   if (values.pictures === undefined) {
     const tally = createTally();
     await checkSearch(browser, tally);
-    await checkRedirects(browser, tally);
     await checkWidths(browser, tally);
     process.exitCode = tally.finish();
   } else await takePictures(browser, values.pictures);
@@ -123,20 +121,8 @@ async function checkSearch(page: BrowserPage, tally: Tally): Promise<void> {
   }
 }
 
-async function checkRedirects(page: BrowserPage, tally: Tally): Promise<void> {
-  for (const [from, to] of Object.entries(movedGuides)) {
-    await tally.check(`the old address of ${from} leads to ${to}`, async () => {
-      const addressOf = (file: string): string => new URL(file.replace(".md", ".html"), `${origin}${base}guide/`).href;
-      await page.open(addressOf(from));
-      await page.until(`location.href === "${addressOf(to)}"`);
-    });
-  }
-}
-
 async function checkWidths(page: BrowserPage, tally: Tally): Promise<void> {
-  const redirects = Object.keys(movedGuides).map((file) => `guide/${file.replace(".md", ".html")}`);
-  const checked =
-    positionals.length > 0 ? positionals : globSync("**/*.html", { cwd: site, exclude: redirects }).toSorted();
+  const checked = positionals.length > 0 ? positionals : globSync("**/*.html", { cwd: site }).toSorted();
   for (const size of sizes) {
     await page.look({ theme: "light", ...size });
     for (const file of checked) {

@@ -55,11 +55,15 @@ export function isFirstExample({ title }: DocumentProgram): boolean {
   );
 }
 
+/** Returns the lines that a program's comments `// => value` announce. */
+export function expectedOf(code: string): DocumentProgram["expected"] {
+  return [...code.matchAll(/^.*?\/\/ => (.*)$/gm)].map(([source, printed = ""]) => ({ source, printed }));
+}
+
 function blocksOf(document: string, text: string): DocumentProgram[] {
   const blocks = text.matchAll(/^([ \t]*\*?[ \t]*)```ts( no-run)?\n([\s\S]*?)^\1```/gm);
   return [...blocks].map(([, indent = "", mark, body = ""], index) => {
     const code = indent.includes("*") ? body.replaceAll(/^[ \t]*\* ?/gm, "") : body;
-    const expected = [...code.matchAll(/^.*?\/\/ => (.*)$/gm)].map(([source, printed = ""]) => ({ source, printed }));
-    return { title: `${document}, example ${index + 1}`, code, isRun: mark === undefined, expected };
+    return { title: `${document}, example ${index + 1}`, code, isRun: mark === undefined, expected: expectedOf(code) };
   });
 }

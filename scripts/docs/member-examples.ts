@@ -9,8 +9,6 @@ const placeholder = "// Each example continues here.";
 const inherited: Readonly<Record<string, readonly string[]>> = {
   "packages/dataset/src/frame/data-frame.ts": ["frame-transformations.ts", "frame-results.ts"],
   "packages/dataset/src/rdd/api/rdd.ts": ["transformations.ts", "pair-transformations.ts", "actions.ts"],
-  // The place of that file in the releases up to 0.1.7, whose examples are run, too.
-  "packages/dataset/src/rdd/rdd.ts": ["transformations.ts", "pair-transformations.ts", "actions.ts"],
   "packages/runtime/src/executor/executor.ts": ["../calls/submitter.ts"],
 };
 

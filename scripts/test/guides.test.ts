@@ -2,7 +2,6 @@ import { existsSync, globSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
 import { guideGroups, guideSidebars } from "../../docs/.vitepress/guide-sidebar.ts";
-import { movedGuides } from "../../docs/.vitepress/redirects.ts";
 
 const root = path.resolve(import.meta.dirname, "../..");
 const withoutCode = (file: string): string =>
@@ -11,12 +10,12 @@ const withoutCode = (file: string): string =>
 /** GitHub and VitePress derive anchors that differ in punctuation only. */
 const lettersOf = (text: string): string => text.toLowerCase().replaceAll(/[^a-z0-9]/g, "");
 
-/** True if the file exists and has the anchor: as a heading, or as `<a id>`, which keeps the address of a renamed heading. */
+/** True if the file exists and has the anchor as a heading. */
 function isPlace(file: string, anchor: string | undefined): boolean {
   // The API reference exists only after a build of the site.
   if (file.startsWith(path.join("docs", "api")) || !existsSync(path.join(root, file))) return false;
   if (anchor === undefined) return true;
-  const anchors = withoutCode(file).match(/^#+ .*|(?<=<a id=")[\w-]+/gm) ?? [];
+  const anchors = withoutCode(file).match(/^#+ .*/gm) ?? [];
   return anchors.some((one) => lettersOf(one) === lettersOf(anchor));
 }
 
@@ -52,14 +51,6 @@ test("links between documents lead to a file, and to a heading in it", () => {
       },
     ),
   );
-  expect(broken).toEqual([]);
-});
-
-test("the address of a removed guide leads to a place that exists", () => {
-  const broken = Object.entries(movedGuides).filter(([from, to]) => {
-    const [file = "", anchor] = to.split("#");
-    return isPlace(path.join("docs/guide", from), undefined) || !isPlace(path.join("docs/guide", file), anchor);
-  });
   expect(broken).toEqual([]);
 });
 

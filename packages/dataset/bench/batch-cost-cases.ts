@@ -1,11 +1,11 @@
-import { execFileSync, fork, type ChildProcess } from "node:child_process";
+import { fork, type ChildProcess } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
-import { existsSync, mkdirSync, readdirSync, symlinkSync } from "node:fs";
 import path from "node:path";
 import type { BenchmarkCase } from "@tutti/testkit";
+import { releaseSources } from "../../../e2e/installed/release-tree.ts";
+import { previousRelease } from "../../../e2e/installed/releases.ts";
 
-const release = { version: "0.1.2", commit: "806f5c3e" };
 const packages = path.resolve(import.meta.dirname, "../..");
 const stepCount = 64;
 
@@ -52,10 +52,10 @@ export function batchCostCases(directory: string, adopt: (child: ChildProcess) =
       {
         name: "CPU for one record: a window from a topic, with a checkpoint",
         unit: "records",
-        reference: `Tutti ${release.version}`,
-        targetRatioMax: 0.3,
+        reference: `Tutti ${previousRelease}`,
+        targetRatioMax: 1.25,
       },
-      () => [[packages], [unpackRelease(path.join(directory, release.version))]],
+      () => [[packages], [path.join(releaseSources(previousRelease), "packages")]],
     ),
     caseOf(
       {
@@ -70,23 +70,4 @@ export function batchCostCases(directory: string, adopt: (child: ChildProcess) =
       ],
     ),
   ];
-}
-
-/** Returns the packages of the release, with the dependencies of this checkout. The clone must not be shallow. */
-function unpackRelease(tree: string): string {
-  mkdirSync(path.join(tree, "node_modules"), { recursive: true });
-  execFileSync("git", ["archive", "--output", path.join(tree, "tree.tar"), release.commit, "packages"], {
-    cwd: path.dirname(packages),
-  });
-  execFileSync("tar", ["-xf", "tree.tar"], { cwd: tree });
-  const unpacked = path.join(tree, "packages");
-  symlinkSync(unpacked, path.join(tree, "node_modules", "@tutti"));
-  for (const name of readdirSync(unpacked)) {
-    const from = path.join(packages, name, "node_modules");
-    const to = path.join(unpacked, name, "node_modules");
-    if (!existsSync(from)) continue;
-    mkdirSync(to);
-    for (const one of readdirSync(from)) if (one !== "@tutti") symlinkSync(path.join(from, one), path.join(to, one));
-  }
-  return unpacked;
 }

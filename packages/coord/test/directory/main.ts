@@ -1,6 +1,6 @@
 // Runs four services and three series of short commands in one shared directory, and kills, pauses, blocks and restarts them:
 //
-//   npm run test:stress -- directory [--minutes 10] [--faults 100] [--seed 1] [--beside 0.1.5] [--removals] [--as-macos]
+//   npm run test:stress -- directory [--minutes 10] [--faults 100] [--seed 1] [--beside previous] [--removals] [--as-macos]
 //
 // It runs until both the minutes and the faults are reached. With `--beside`, every other process is of that release. `--removals` also
 // removes and replaces files of the directory. `--as-macos` runs the processes under an imitation of that system.
@@ -24,6 +24,7 @@ import { parseArgs } from "node:util";
 import { createPrng } from "@tutti/stdx";
 import { createTally, imitateSystem } from "@tutti/testkit";
 import { releaseSources } from "../../../../e2e/installed/release-tree.ts";
+import { previousRelease } from "../../../../e2e/installed/releases.ts";
 import { readClaim } from "../../src/directory/host-claim.ts";
 import { treeFolderOf } from "../../src/directory/tree-folder.ts";
 import { connect } from "../../src/index.ts";
@@ -47,7 +48,12 @@ const folder = treeFolderOf(directory);
 const journal = path.join(top, "journal");
 const programs = [path.join(import.meta.dirname, "stress-process.ts")];
 if (values.beside !== undefined) {
-  programs.push(path.join(releaseSources(values.beside), "packages/coord/test/directory/stress-process.ts"));
+  programs.push(
+    path.join(
+      releaseSources(values.beside === "previous" ? previousRelease : values.beside),
+      "packages/coord/test/directory/stress-process.ts",
+    ),
+  );
   copyFileSync(programs[0]!, programs[1]!);
 }
 const crashes: string[] = [];

@@ -1,4 +1,4 @@
-// Generates pipelines over pairs. It imports only types of the package, so that it can run on earlier releases.
+// Generates pipelines over pairs.
 import { createPrng } from "../../../stdx/src/prng.ts";
 import type { Context, Key, Rdd } from "../../src/index.ts";
 
