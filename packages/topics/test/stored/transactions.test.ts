@@ -60,3 +60,15 @@ test("a backup of release 0.1.9 is restored without its deleted record", async (
   await using topics = await openTopics({ directory, onWarning });
   expect(await valuesOf(await topics.openTopic("orders"))).toEqual(["kept"]);
 });
+
+test.each(["directory", "backup"])("a %s of release 0.1.10 has only its committed and kept records", async (kind) => {
+  const stored = await unpack("0.1.10.json", "topics");
+  const directory = kind === "backup" ? `${stored}-restored` : stored;
+  if (kind === "backup") await restoreTopics(`${stored}-backup`, { directory });
+  await using topics = await openTopics({ directory, onWarning });
+  const prices = new Set(await valuesOf(await topics.openTopic("prices")));
+  expect([...prices]).toEqual(["a new", "b new", "c new", "z last"]);
+  expect(await valuesOf(await topics.openTopic("mails"))).toEqual(["kept"]);
+  await using consumer = (await topics.openTopic("orders")).consume({ group: "mail", from: "end" });
+  expect((await consumer.next()).value).toMatchObject({ value: "in a later partition" });
+});
