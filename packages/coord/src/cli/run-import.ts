@@ -15,7 +15,7 @@ and its data directory must be empty. SOURCE is ZooKeeper's dataDir. Its logs ar
 dataLogDir of zoo.cfg if that has some, else from SOURCE. For an ensemble, import the same SOURCE for each server before you
 start the first one. Fails if data is missing. --snapshot-only imports a snapshot without the changes since then.
 --raise-epoch N adds N to the epoch of new zxids, so that fencing tokens exceed those issued after the backup. Use the same
-N for all servers, such as 1000000.
+N for all servers. Default 1000000.
 `;
 
 /** Returns the exit code. Throws `invalid-options` if the data directory is not configured. */
@@ -26,7 +26,7 @@ export async function runImport(given: readonly string[], print: Print): Promise
       config: { type: "string" },
       "log-source": { type: "string" },
       "snapshot-only": { type: "boolean" },
-      "raise-epoch": { type: "string", default: "0" },
+      "raise-epoch": { type: "string" },
       help: { type: "boolean" },
     },
     allowPositionals: true,
@@ -37,7 +37,8 @@ export async function runImport(given: readonly string[], print: Print): Promise
     return values.help === true ? exitCodes.ok : exitCodes.usage;
   }
   const epochs = values["raise-epoch"];
-  if (!/^\d+$/.test(epochs)) throw new TypeError(`--raise-epoch must be a non-negative integer, got ${epochs}`);
+  if (epochs !== undefined && !/^\d+$/.test(epochs))
+    throw new TypeError(`--raise-epoch must be a non-negative integer, got ${epochs}`);
   const configured = await readConfig(values.config, process.env);
   const { dataLogDir, zooDataDir } = configured;
   const hasLogs = dataLogDir !== undefined && (await hasApacheLogs(dataLogDir));
@@ -50,7 +51,7 @@ export async function runImport(given: readonly string[], print: Print): Promise
     source,
     dataDir,
     snapshotOnly: values["snapshot-only"] === true,
-    raiseEpoch: Number(epochs),
+    ...(epochs !== undefined && { raiseEpoch: Number(epochs) }),
     ...(logSource === undefined ? {} : { logSource }),
     ...(configured.kind === "member" ? { id: configured.options.id, servers: configured.servers } : {}),
   });

@@ -2,8 +2,7 @@ import { startWhenResolved, startWithSpace } from "@tutti/consensus";
 import { formatAddress } from "@tutti/stdx";
 import type { AuditEntry } from "../ports/server-event.ts";
 import type { Logger } from "../ports/logger.ts";
-import { hasApacheData } from "../server/state/import-data.ts";
-import { hasData, locateConfiguredData } from "../server/state/locate-data.ts";
+import { checkNoApacheData, locateConfiguredData } from "../server/state/locate-data.ts";
 import { hexOf } from "../server/shared/server-context.ts";
 import { startMember } from "../server/start/start-member.ts";
 import type { CoordServer } from "../server/start/start-node.ts";
@@ -99,7 +98,7 @@ export async function serve(flags: ServeFlags, logger: Logger): Promise<number> 
   boundYoungGeneration(32 * 1024 * 1024);
   const configured = await configure(flags);
   if (configured.options.dataDir === undefined) logger.warn("the data is in memory only; --directory DIR keeps it");
-  await warnAboutApacheData(configured, logger);
+  else await checkNoApacheData(configured.options.dataDir, configured.zooDataDir);
   const server = await start(configured, logger, shutdownSignal());
   if (server === undefined) return exitCodes.ok;
   const unfollows = (["clients", "admin", "links"] as const).map((port) => {
@@ -117,12 +116,4 @@ export async function serve(flags: ServeFlags, logger: Logger): Promise<number> 
   const error = await server.stopped;
   for (const unfollow of unfollows) unfollow?.();
   return error === undefined ? exitCodes.ok : exitCodes.failed;
-}
-
-/** A new server beside the data of ZooKeeper is probably a mistake: its clients would find an empty tree. */
-async function warnAboutApacheData({ options, zooDataDir }: Configured, logger: Logger): Promise<void> {
-  if (options.dataDir === undefined || (await hasData(options.dataDir)) || !(await hasApacheData(zooDataDir))) return;
-  logger.warn(
-    `${zooDataDir} has data of Apache ZooKeeper, which this server does not use: see tutti-coord import --help`,
-  );
 }

@@ -9,7 +9,7 @@ import {
 import { checkOptions, type OptionNames, showValue, withValidCallback } from "@tutti/stdx";
 import { type EnsembleConfig, membersOf, type ServerSpec } from "../../core/tree/ensemble-config.ts";
 import { CoordError } from "../../coord-error.ts";
-import { locateData } from "../state/locate-data.ts";
+import { checkNoApacheData, locateData } from "../state/locate-data.ts";
 import { addressFormat } from "../state/config-node.ts";
 import { coordErrorOf, type Membership } from "../state/open-pipeline.ts";
 import { resolveServerOptions, type ServerOptions, warnOfUnknownServerOptions } from "../shared/server-options.ts";
@@ -137,6 +137,7 @@ export async function startMember(options: MemberOptions): Promise<CoordServer> 
     );
   const config: EnsembleConfig = new Map([...servers].map(([member, server]) => [member, specOf(member, server)]));
   const directory = await locateData(options.dataDir);
+  await checkNoApacheData(directory, options.dataDir);
   const member = await startDurableNode({ ...resolved, dataDir: directory }, async (start) => {
     const roster = createServerRoster(config, addressFormat, resolved.logger);
     const wait = new WaitReport(roster);

@@ -1,6 +1,6 @@
 import { createFileDisk, createMemoryDisk, createMemoryNetwork, type Disk } from "@tutti/consensus";
 import { CoordError } from "../../coord-error.ts";
-import { locateData } from "../state/locate-data.ts";
+import { checkNoApacheData, locateData } from "../state/locate-data.ts";
 import type { Membership } from "../state/open-pipeline.ts";
 import { resolveServerOptions, type ServerOptions, warnOfUnknownServerOptions } from "../shared/server-options.ts";
 import { SessionOwners } from "../state/session-owners.ts";
@@ -41,6 +41,7 @@ export async function startCheckedServer(options: ServerOptions): Promise<CoordS
     return serveAlone(await startNode(resolved, membership), signal);
   }
   const directory = await locateData(dataDir);
+  await checkNoApacheData(directory, dataDir);
   const owners = new SessionOwners(directory);
   const server = await startDurableNode({ ...resolved, dataDir: directory }, (start) =>
     start({ ...standaloneMembership(createFileDisk(directory)), owners }),

@@ -2,7 +2,7 @@ import { createFileDisk, epochOf, seedStorage } from "@tutti/consensus";
 import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
-import { checkNumber, checkOptions, kinds, messageOf, type OptionNames, warnOnce } from "@tutti/stdx";
+import { checkNumber, checkOptions, kinds, messageOf, type OptionNames } from "@tutti/stdx";
 import { CoordError, invalidOptions } from "../../coord-error.ts";
 import { decodeApacheLog } from "../../core/apache/log-file.ts";
 import { mergeApacheLogs, type NamedLog } from "../../core/apache/merge.ts";
@@ -25,12 +25,6 @@ const optionNames: OptionNames<ImportOptions> = {
   raiseEpoch: true,
 };
 
-/** True if the directory has snapshots or logs of ZooKeeper in its usual folder. */
-export async function hasApacheData(directory: string): Promise<boolean> {
-  const names = await readdir(join(directory, "version-2")).catch((): string[] => []);
-  return names.some((name) => filePattern.test(name));
-}
-
 /** True if the directory has logs of ZooKeeper. */
 export async function hasApacheLogs(directory: string): Promise<boolean> {
   const files = await filesIn(directory).catch((): Files => []);
@@ -50,7 +44,7 @@ export interface ImportOptions {
   readonly logSource?: string;
   /**
    * True to import a snapshot of Apache ZooKeeper without its logs. Everything after the snapshot is then missing.
-   * Default false: reject it. Backups need no logs.
+   * Default false: reject it. Backups need no logs, except those without a mark, which look like such a snapshot.
    */
   readonly snapshotOnly?: boolean;
   /** Data directory of the new server. It must be empty or missing. */
@@ -65,7 +59,8 @@ export interface ImportOptions {
   /**
    * Number to add to the epoch of the last zxid, so that new zxids and fencing tokens exceed those that were issued
    * after the backup. It must exceed the number of elections since then, and be the same for all servers. A recovery of
-   * the quorum counts as 65 536 elections, and an election of Paxos as 256. Default 0. etcd: `--bump-revision`.
+   * the quorum counts as 65 536 elections, and an election of Paxos as 256. Default 1 000 000.
+   * etcd: `--bump-revision`.
    */
   readonly raiseEpoch?: number;
 }
@@ -130,18 +125,15 @@ async function newestSnapshot(files: Files): Promise<SnapshotFile> {
 
 /**
  * Rejects the data of a server without any log, because the log has everything since the last snapshot. Only a backup
- * needs none. A file without a mark and without a digest may be the backup of an earlier release, so it causes only a
- * warning.
+ * needs none. A file without a mark and without a digest may also be the backup of an earlier release.
  */
 function checkThatLogsExist({ isBackup, hasDigest }: SnapshotFile, { source, logSource = source }: Source): void {
   if (isBackup) return;
   const places = source === logSource ? source : `${source} and ${logSource}`;
   if (!hasDigest) {
-    const doubt = "If it is no backup but the dataDir of ZooKeeper, all changes since the snapshot are missing";
-    return warnOnce(
-      "TUTTI_DROPPED_DATA",
-      `no transaction log in ${places}. ${doubt}; pass its dataLogDir as --log-source`,
-    );
+    const doubt = "If it is the dataDir of ZooKeeper, all changes since the snapshot are missing";
+    const remedy = "pass its dataLogDir as --log-source. If it is a backup, pass --snapshot-only";
+    throw invalidOptions(`no transaction log in ${places}. ${doubt}; ${remedy}`);
   }
   const advice = "pass ZooKeeper's dataLogDir as --log-source, or accept the loss with --snapshot-only";
   throw new CoordError(
@@ -150,7 +142,8 @@ function checkThatLogsExist({ isBackup, hasDigest }: SnapshotFile, { source, log
   );
 }
 
-async function readState(options: Source): Promise<SnapshotState> {
+/** `mayBeBackup` accepts a snapshot without logs that cannot be told from a backup. */
+async function readState(options: Source, { mayBeBackup = false } = {}): Promise<SnapshotState> {
   const { source, logSource = source, snapshotOnly = false } = options;
   const files = await filesIn(source);
   const logFiles = (logSource === source ? files : await filesIn(logSource)).filter(({ kind }) => kind === "log");
@@ -162,7 +155,7 @@ async function readState(options: Source): Promise<SnapshotState> {
     logFiles.length === 0 && !snapshotOnly ? files.filter(({ kind }) => kind === "snapshot").slice(-1) : files,
   );
   const { state: snapshot } = file;
-  if (logFiles.length === 0 && !snapshotOnly) checkThatLogsExist(file, options);
+  if (logFiles.length === 0 && !snapshotOnly && (file.hasDigest || !mayBeBackup)) checkThatLogsExist(file, options);
   // A log is named after its first transaction. So start with the last log that begins at or before the end of the
   // snapshot.
   const first = Math.max(
@@ -180,7 +173,7 @@ function summaryOf({ tree, sessions, lastZxid }: SnapshotState): Imported {
 
 /** Reads a backup or the files of ZooKeeper as an import does, and writes nothing. */
 export async function describeSource(source: string): Promise<Imported> {
-  return summaryOf(await readState({ source }));
+  return summaryOf(await readState({ source }, { mayBeBackup: true }));
 }
 
 function raised(zxid: bigint, epochs: number): bigint {
@@ -199,7 +192,7 @@ function raised(zxid: bigint, epochs: number): bigint {
  */
 export async function importDataDirectory(options: ImportOptions): Promise<Imported> {
   checkOptions("importDataDirectory", options, optionNames, { flags: ["snapshotOnly"] });
-  const { dataDir, id = 1, servers, raiseEpoch = 0 } = options;
+  const { dataDir, id = 1, servers, raiseEpoch = 1_000_000 } = options;
   const state = await readState(options).catch((thrown: unknown) => {
     throw CoordError.from(thrown, "storage-failed");
   });

@@ -49,3 +49,18 @@ export async function locateConfiguredData(dataDir: string, dataLogDir: string |
   }
   return found[0] ?? join(dataLogDir ?? dataDir, folder);
 }
+
+/** A snapshot or log of ZooKeeper. */
+const apacheFile = /^(snapshot|log)\.[\da-f]+/;
+
+/**
+ * Throws `storage-foreign` if a new server would start in `directory` beside the data of ZooKeeper, because its clients
+ * would find an empty tree.
+ */
+export async function checkNoApacheData(directory: string, zooDataDir: string): Promise<void> {
+  const apache = join(zooDataDir, "version-2");
+  if (!(await hasData(apache, apacheFile)) || (await hasData(directory))) return;
+  const problem = `${zooDataDir} has data of Apache ZooKeeper, which this server does not read`;
+  const remedy = `import it first (see tutti-coord import --help), or move ${apache} away to start without it`;
+  throw new CoordError("storage-foreign", `${problem}; ${remedy}`);
+}

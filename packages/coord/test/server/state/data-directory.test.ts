@@ -7,7 +7,7 @@ import { runBackup } from "../../../src/cli/run-backup.ts";
 import { runImport } from "../../../src/cli/run-import.ts";
 import { serve } from "../../../src/cli/serve.ts";
 import { connect } from "../../../src/index.ts";
-import { type CoordServer, startServer } from "../../../src/server/index.ts";
+import { type CoordServer, importDataDirectory, startServer } from "../../../src/server/index.ts";
 
 const superUser = "super:secret";
 const superDigest = `super:${createHash("sha1").update(superUser).digest("base64")}`;
@@ -48,4 +48,24 @@ test("a running server can be backed up, and import and serve reject its data di
   await writeFile(config, `dataDir=${root}\nclientPort=0\nclientPortAddress=127.0.0.1\n`);
   await expect(runImport([backup, "--config", config], say)).rejects.toMatchObject(inUse);
   await expect(serve({ config }, { debug: say, info: say, warn: say, error: say })).rejects.toMatchObject(inUse);
+});
+
+test("a backup is served only after an import, and its zxids then exceed those of later elections", async () => {
+  const backup = join(root, "backup");
+  const { host, port } = server.adminAddress ?? server.address;
+  const say = (): void => undefined;
+  await runBackup([backup, "--admin", `http://${host}:${port}`, "--auth", `digest:${superUser}`], say);
+  const refusal = /storage-foreign.*tutti-coord import/;
+  await expect(startServer({ dataDir: backup })).rejects.toThrow(refusal);
+  const logger = { debug: say, info: say, warn: say, error: say };
+  await expect(serve({ directory: backup, port: "0" }, logger)).rejects.toThrow(refusal);
+  const zxidOfWrite = async (): Promise<bigint> => {
+    await using session = await connect(server);
+    return (await session.create("/a", "", { mode: "ephemeral" })).stat.czxid;
+  };
+  for (const _ of [1, 2]) server = await server.close().then(() => startServer({ dataDir }));
+  const before = await zxidOfWrite();
+  await importDataDirectory({ source: backup, dataDir: join(backup, "tutti") });
+  server = await server.close().then(() => startServer({ dataDir: backup }));
+  expect(await zxidOfWrite()).toBeGreaterThan(before);
 });
