@@ -1,27 +1,50 @@
 /**
  * Tracks one object of an immutable builder, to find calls whose result was dropped, such as the statement
- * `transaction.create("/a");`. A call counts as dropped if its object runs before any continuation of it has run.
- * So a start that several chains share is not reported once one of them has run.
+ * `transaction.create("/a");`. The objects form a tree, in which each call continues a step.
+ *
+ * A call counts as dropped if nothing that continues it has run when its object runs, or a later continuation of that
+ * object. So several chains may share a start if they run in the order of their creation.
  */
 export class BuilderStep {
   /** undefined for the first step. */
   #previous: BuilderStep | undefined;
-  /** The first method that continued this step. */
-  #method: string | undefined;
-  #hasContinuationRun = false;
+  /** The method that created this step. */
+  #method = "";
+  /** Position among the continuations of the previous step. */
+  #index = 0;
+  #continuationCount = 0;
+  /** The continuations that have not been used, the oldest first. */
+  #unused: Set<BuilderStep> | undefined;
 
   /** Returns the step of the object that `method` returns. */
   continueWith(method: string): BuilderStep {
-    this.#method ??= method;
     const next = new BuilderStep();
     next.#previous = this;
+    next.#method = method;
+    next.#index = this.#continuationCount;
+    this.#continuationCount += 1;
+    (this.#unused ??= new Set()).add(next);
     return next;
   }
 
   /** Call it before the object runs. `onDropped` gets the method whose result was dropped, and may throw. */
   beginRun(onDropped: (method: string) => void): void {
-    if (this.#method !== undefined && !this.#hasContinuationRun) onDropped(this.#method);
-    for (let step = this.#previous; step !== undefined && !step.#hasContinuationRun; step = step.#previous)
-      step.#hasContinuationRun = true;
+    this.markUsed();
+    let dropped = this.#findUnusedBefore(Infinity);
+    for (let step: BuilderStep = this; step.#previous !== undefined; step = step.#previous)
+      dropped = step.#previous.#findUnusedBefore(step.#index) ?? dropped;
+    if (dropped !== undefined) onDropped(dropped);
+  }
+
+  /** Call it if a method of the object throws. The program then knows that this chain does not run. */
+  markUsed(): void {
+    for (let step: BuilderStep = this; step.#previous !== undefined; step = step.#previous)
+      step.#previous.#unused?.delete(step);
+  }
+
+  /** Returns the method of the oldest unused continuation, if it comes before `index`. */
+  #findUnusedBefore(index: number): string | undefined {
+    const oldest = this.#unused?.values().next().value;
+    return oldest !== undefined && oldest.#index < index ? oldest.#method : undefined;
   }
 }

@@ -67,8 +67,13 @@ export function withLogger<T>(logger: Logger | undefined, work: () => T): T {
 }
 
 /** Like `warnOnce` for background work, and after a commit. It never throws. `logger` gets the warning, too. */
-export function warnLate(code: WarningCode, message: string, logger?: Logger): void {
-  const warning: Warning = { code, message, isLate: true };
+export function warnLate(
+  code: WarningCode,
+  message: string,
+  logger?: Logger,
+  options?: Pick<Warning, "repeats">,
+): void {
+  const warning: Warning = { code, message, isLate: true, ...options };
   raiseWarning(warning);
   logWarnings(logger)?.(warning);
 }

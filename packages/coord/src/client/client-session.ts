@@ -20,7 +20,7 @@ import { leavesOutcomeOpen } from "./calls/pending-call.ts";
 import { watchChanges } from "./watches/persistent-watch.ts";
 import { createProtected } from "./calls/protected-create.ts";
 import { methodOf, refusalOf } from "./session/refusal.ts";
-import { sessionInternals, warnOfSession } from "./session/session-warnings.ts";
+import { sessionInternals } from "./session/session-warnings.ts";
 import type {
   CallOptions,
   Created,
@@ -55,11 +55,14 @@ import {
   protectedCreateNames,
   reconfigNames,
 } from "./session/call-options.ts";
+import { isOwnEphemeral } from "./session/recipe-nodes.ts";
 
 /** Space for the path and the other fields of a request. */
 const overheadBytes = 4096;
 const encoder = new TextEncoder();
 const nothing = new Uint8Array(0);
+/** The operations of transactions that create an ephemeral node of the program. */
+const ownEphemerals = new WeakSet<MultiOp>();
 
 /** Translates the calls of a session into requests. `WireSession` sends them and matches the replies. */
 export class ClientSession implements Session {
@@ -110,7 +113,9 @@ export class ClientSession implements Session {
     }
     checkCall("session.create", options, protectedCreateNames);
     const { type, ...op } = this.#createOp(path, data, options);
-    const { path: made, stat } = await this.#do(type as "create2", op as RequestBodies["create2"], options);
+    const creating = this.#do(type as "create2", op as RequestBodies["create2"], options);
+    if (isOwnEphemeral(options)) this.#wire.renewal.trackOwnNode(creating.then(() => true));
+    const { path: made, stat } = await creating;
     return { path: this.#shown(made), stat };
   }
 
@@ -181,13 +186,20 @@ export class ClientSession implements Session {
   transaction(): Transaction {
     const isBackground = isInBackground();
     return new Transaction({
-      createOp: (path, data, options) => this.#createOp(path, data, options),
+      createOp: (path, data, options) => {
+        const op = this.#createOp(path, data, options);
+        if (isOwnEphemeral(options)) ownEphemerals.add(op);
+        return op;
+      },
       path: (path, operation) => this.#path(path, operation),
       bytes: (data, path, operation) => this.#bytes(data, path, operation),
       shown: (path) => this.#shown(path),
-      send: async (ops, options) =>
-        (await withBackground(isBackground, () => this.#do("multi", { ops }, options))).results,
-      warnOfDroppedStep: (message) => warnOfSession(this, "TUTTI_DROPPED_STEP", message),
+      send: async (ops, options) => {
+        const sending = withBackground(isBackground, () => this.#do("multi", { ops }, options));
+        if (ops.some((op) => ownEphemerals.has(op)))
+          this.#wire.renewal.trackOwnNode(sending.then(({ results }) => results.every(({ type }) => type !== "error")));
+        return (await sending).results;
+      },
     });
   }
 

@@ -32,6 +32,20 @@ const optionRules: OptionRules<ConnectOptions> = {
 /** Number of default timeouts for which `connect` waits in a busy directory. */
 const roundsMax = 10;
 
+/** One listener for each server, because a promise keeps its listeners until it settles. */
+const stopWatches = new WeakMap<Dialable, () => boolean>();
+
+/** Returns a function that is true once an in-process server has stopped for good. */
+function watchStop(server: Dialable & { readonly stopped?: Promise<unknown> }): () => boolean {
+  const known = stopWatches.get(server);
+  if (known !== undefined) return known;
+  let isStopped = false;
+  void server.stopped?.then(() => (isStopped = true));
+  const hasStopped = (): boolean => isStopped;
+  stopWatches.set(server, hasStopped);
+  return hasStopped;
+}
+
 async function targetOf(
   target: string | Dialable | SharedDirectory,
   options: ResolvedConnectOptions,
@@ -52,7 +66,7 @@ async function targetOf(
       isOver: () => isFinal(wire().state),
       serverClosed: () => wire().serverClosed(),
     };
-    return { chroot: "", hostCount: 1, dial: () => target.dial(client), clock, nameOf };
+    return { chroot: "", hostCount: 1, dial: () => target.dial(client), clock, nameOf, hasStopped: watchStop(target) };
   }
   const { tls, unref } = options;
   const { hosts, chroot } = parseConnectString(target);
@@ -71,7 +85,7 @@ async function targetOf(
  * ```ts
  * import { connect, text } from "@tutti/coord";
  *
- * const session = await connect({ directory: ".tutti" }); // or connect("zk1:2181,zk2:2181", { renew: true })
+ * const session = await connect({ directory: ".tutti" }); // or connect("zk1:2181,zk2:2181")
  * await session.createOrSet("/greeting", "hello");
  * console.log(await session.getAs("/greeting", text)); // => hello
  * await session.close();

@@ -20,7 +20,7 @@ interface Seat {
   readonly marks: WorkMarks;
 }
 
-/** The place of a session in a shared directory. With `renew`, it moves to a new folder if the old one is removed. */
+/** The place of a session in a shared directory. A session that renews itself moves to a new folder if the old one is removed. */
 export class Membership {
   readonly folder: string;
   readonly #directory: string;
@@ -44,7 +44,7 @@ export class Membership {
     if (sharesRealmWithHost(membership.folder)) {
       const problem = `${directory} is on a 9p mount, so its locks exclude only the processes of this virtual machine`;
       const remedy = "if the host or another guest uses it, too, start a server and connect by its address";
-      warnLate("TUTTI_SHARED_MOUNT", `${problem}; ${remedy}`, options.logger);
+      warnLate("TUTTI_OPERATION", `${problem}; ${remedy}`, options.logger);
     }
     return membership;
   }
@@ -60,7 +60,7 @@ export class Membership {
 
   /** See `DirectoryLink`. */
   startsOver(): boolean {
-    if (!this.#options.renew || this.#needsSeat || this.#seat.finder.isMember) return false;
+    if (this.#needsSeat || this.#seat.finder.isMember) return false;
     this.#needsSeat = true;
     // The session may never connect again, so nothing of the old seat may keep the process alive.
     this.#seat.member.keepProcess(false);

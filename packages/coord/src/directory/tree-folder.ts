@@ -88,6 +88,6 @@ export function keepFresh(folder: string, witness: string): void {
 }
 
 export function removedErrorOf(folder: string): CoordError {
-  const remedy = "connect again or use renew: true, and remove the directory only while no process uses it";
+  const remedy = "connect again, and remove the directory only while no process uses it";
   return new CoordError("storage-foreign", `${folder} was removed or replaced while it was in use: ${remedy}`);
 }

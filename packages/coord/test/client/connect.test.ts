@@ -14,7 +14,6 @@ test("the options have their documented defaults", () => {
     sessionTimeoutMs: 10_000,
     connectTimeoutMs: 30_000,
     allowReadOnly: false,
-    renew: false,
     callsMax: 20_000,
     frameBytesMax: 1_048_575,
     replyBytesMax: 2 ** 26,

@@ -2,7 +2,6 @@ import { renameSync } from "node:fs";
 import { expect, test, vi } from "vitest";
 import { realClock } from "../../src/client/calls/real-timers.ts";
 import { createElection, createLock, createReadWriteLock, createSemaphore } from "../../src/recipes/index.ts";
-import { openScriptedWorld } from "../client/scripted-link.ts";
 import { aborted, codeOf } from "../recipes/world.ts";
 import { firstWarning, join, newDirectory, warningsOf } from "./world.ts";
 
@@ -43,7 +42,7 @@ test("a long wait for a lock warns with its holder, and one for a leadership doe
     await warned;
     await Promise.all([lease.release(), leadership.release(), ...waits]);
   });
-  expect(await warned).toContain("[TUTTI_LONG_WAIT]");
+  expect(await warned).toContain("[TUTTI_OPERATION]");
   expect(warnings).toEqual([`lock /a: still waiting after 10 s; process ${process.pid}, which is this one, holds it`]);
 });
 
@@ -56,28 +55,6 @@ test("a timeout says so if the host does not name the holder in time", async () 
     operation: "lock /a",
     message: expect.stringMatching(/does not respond$/) as unknown,
   });
-});
-
-test.each([
-  [true, ["lock /a", "lock /b"]],
-  [false, []],
-])("with unref: %s, the end of the process warns of the waits %j", async (unref, names) => {
-  const { session, link } = await openScriptedWorld({ unref });
-  const before = process.listeners("beforeExit");
-  link.reconnect("down");
-  const waits = [
-    createLock(session, "/a").acquire(),
-    createLock(session, "/b").acquire(),
-    createElection(session, "/e").campaign(),
-  ];
-  await codeOf(createLock(session, "/ended").acquire({ signal: AbortSignal.abort() }));
-  const warnings = await warningsOf(() => {
-    for (const listener of process.listeners("beforeExit")) if (!before.includes(listener)) listener(0);
-  });
-  link.reconnect();
-  await Promise.all(waits);
-  expect(warnings.map((message) => /waits for the (.*), because/.exec(message)?.[1])).toEqual(names);
-  expect(process.listeners("beforeExit")).toEqual(before);
 });
 
 test.skipIf(process.platform !== "linux")(

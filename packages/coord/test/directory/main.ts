@@ -81,7 +81,7 @@ function start(slot: Slot): void {
   const flags = [
     "--conditions=@tutti/source",
     "--disable-warning=TUTTI_OPERATION",
-    "--disable-warning=TUTTI_LONG_WAIT",
+    "--disable-warning=TUTTI_OPERATION",
   ];
   const args = [...flags, programs[startCount % programs.length]!, directory, journal, name, slot.role];
   const child = spawn(process.execPath, args, { env, stdio: "inherit" });

@@ -253,7 +253,7 @@ test.skipIf(process.platform !== "linux")("a member on a 9p mount warns, and has
   };
   const [localRealm, ...warnings] = outputOn("tmpfs");
   expect(warnings).toEqual([]);
-  expect(outputOn("9p")).toEqual([localRealm, "TUTTI_SHARED_MOUNT"]);
+  expect(outputOn("9p")).toEqual([localRealm, "TUTTI_OPERATION"]);
 });
 
 describe.skipIf(process.platform !== "linux")("after a removal on Linux", () => {

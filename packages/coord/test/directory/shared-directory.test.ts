@@ -103,7 +103,7 @@ test("a host that no longer speaks this version is rejected, and one that still 
 
 test("a lease is lost with a warning if the directory is removed while it is in use", async () => {
   const directory = newDirectory();
-  const session = await join(directory);
+  const session = await join(directory, { renew: false });
   const lease = await createLock(session, "/lock").acquire();
   const warnings = await warningsOf(async () => {
     rmSync(directory, { recursive: true });

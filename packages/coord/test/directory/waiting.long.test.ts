@@ -32,18 +32,22 @@ test("a timeout and the command tree name the holder's process, and the data of 
   expect(output).toContain(`[ephemeral] of process ${child.pid}\n`);
 });
 
-test("a process with unref that ends during a wait warns with the lock's path, and keeps its exit status", async () => {
+test("a process with unref waits for its lock, and ends after its work", async () => {
   const directory = newDirectory();
-  await createLock(await host(directory), "/migration").acquire();
+  const lock = createLock(await host(directory), "/migration");
+  const lease = await lock.acquire();
   const program = `import { connect } from ${JSON.stringify(new URL("../../src/index.ts", import.meta.url))};
 import { createLock } from ${JSON.stringify(new URL("../../src/recipes/index.ts", import.meta.url))};
 const session = await connect({ directory: process.argv[1] }, { unref: true });
 await createLock(session, "/free").hold(async () => undefined);
 createLock(session, "/migration").hold(async () => console.log("ran"));`;
   const args = ["--conditions=@tutti/source", "--input-type=module", "-e", program, directory];
-  const { stdout, stderr } = await promisify(execFile)(process.execPath, args);
-  expect(stdout).toBe("");
-  expect(stderr.match(/\[TUTTI_LONG_WAIT\].*/g)).toEqual([expect.stringContaining("waits for the lock /migration")]);
+  const running = promisify(execFile)(process.execPath, args);
+  await expect.poll(async () => (await lock.contenders()).length).toBe(2);
+  // A process that nothing keeps alive ends while another one starts.
+  await promisify(execFile)(process.execPath, ["-e", ""]);
+  await lease.release();
+  expect((await running).stdout).toBe("ran\n");
 });
 
 test("a schedule warns of a stored tick in the future, and runs again when its node is deleted", async () => {
@@ -53,7 +57,7 @@ test("a schedule warns of a stored tick in the future, and runs again when its n
   const tick = Promise.withResolvers<void>();
   await warningsOf(async () => {
     await using _schedule = startSchedule(session, "/mail", { intervalMs: 20, run: () => tick.resolve() });
-    expect(await warned).toMatch(/TUTTI_LONG_WAIT.*2999-01-01.*delete the node \/mail\/last/);
+    expect(await warned).toMatch(/TUTTI_OPERATION.*2999-01-01.*delete the node \/mail\/last/);
     await session.delete("/mail/last");
     await tick.promise;
   });

@@ -38,22 +38,18 @@ describe("a counter", () => {
 describe("an instance", () => {
   const instance = { name: "web", id: "a", address: "old", port: 80 };
 
-  test.each(["closed", "replaced"])("that is %s does not overwrite its successor, and warns once", async (state) => {
+  test.each(["closed", "replaced"])("that is %s does not overwrite its successor, and rejects", async (state) => {
     const world = await World.open();
-    const warnings: string[] = [];
-    const quiet = (): void => undefined;
-    const session = await world.session({
-      logger: { debug: quiet, info: quiet, error: quiet, warn: (line) => void warnings.push(line) },
-    });
+    const session = await world.session();
     const old = await recipes.registerService(session, "/services", instance);
     if (state === "closed") await old.close();
     const next = state === "closed" ? session : await world.session();
     await recipes.registerService(next, "/services", { ...instance, address: "new" }, { takeOver: true });
-    await old.update({ enabled: false });
+    expect(await codeOf(old.update({ enabled: false }))).toBe("lease-lost");
     await old.close();
-    await old.update({ weight: 2 });
+    await expect(old.update({ weight: 2 })).rejects.toMatchObject({ code: "lease-lost", maybeApplied: false });
     expect(await session.getAs(old.path, text)).toContain('"new"');
-    expect(warnings).toEqual([expect.stringContaining("TUTTI_SKIPPED_WRITE")]);
+    expect(old.instance.weight).toBeUndefined();
   });
 
   test("is picked with the last of its concurrent updates, whatever callers do with earlier results", async () => {
@@ -79,16 +75,14 @@ test("a waiter passes a barrier that is lowered and raised again, but not one wh
 });
 
 describe("enter of a double barrier", () => {
-  test("passes with enough other members if its node is deleted", async () => {
-    const warnings: string[] = [];
-    const logger = { ...console, debug() {}, info() {}, warn: (line: string) => void warnings.push(line) };
-    const session = await (await World.open()).session({ logger });
+  test("fails if its node is deleted", async () => {
+    const session = await (await World.open()).session();
     const enter = (): Promise<void> => recipes.createDoubleBarrier(session, "/round", { count: 2 }).enter();
     await session.create("/round");
-    const entering = enter();
+    const entering = codeOf(enter());
     await session.delete(`/round/${(await session.children("/round"))[0]}`);
-    await expect.poll(() => warnings.join(), often).toMatch(/TUTTI_LONG_WAIT.*was deleted/);
-    await Promise.all([entering, enter(), enter()]);
+    expect(await entering).toBe("lease-lost");
+    await Promise.all([enter(), enter()]);
   });
 
   test("fails if its session is renewed before it waits", async () => {

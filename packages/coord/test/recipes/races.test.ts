@@ -227,7 +227,7 @@ describe("a member of partitions", () => {
   );
 
   test("stops when its session expires", async () => {
-    const { session, link } = await openScriptedWorld();
+    const { session, link } = await openScriptedWorld({ renew: false });
     const member = await recipes.joinPartitions(session, "/p", { id: "bob", partitions: [] });
     link.reconnect("expiring");
     expect(await member.stopped).toMatchObject({ code: "session-expired", path: "/p" });

@@ -35,8 +35,7 @@ test("a shared value stores the result of an asynchronous change", async () => {
   expect(await shared.get()).toEqual({ requests: 20 });
 });
 
-test("retry resolves and warns for an item that an operator has deleted", async () => {
-  const warn = vi.spyOn(process, "emitWarning").mockReturnValue();
+test("retry does not put back an item that an operator has deleted", async () => {
   const { session, other } = await openScriptedWorld();
   const queue = recipes.createQueue(session, "/q");
   await queue.put("job");
@@ -44,7 +43,6 @@ test("retry resolves and warns for an item that an operator has deleted", async 
   await other.delete(`/q/entries/${(await other.children("/q/entries"))[0]}`);
   await item.retry();
   expect([await queue.count(), await session.ephemerals()]).toEqual([0, []]);
-  expect(warn.mock.calls.map(([warning]) => String(warning)).join()).toMatch(/the item is not put back/);
 });
 
 test.each([

@@ -11,7 +11,7 @@ import {
   registerService,
 } from "../../src/recipes/index.ts";
 import { startMember } from "../../src/server/index.ts";
-import { World } from "./world.ts";
+import { codeOf, World } from "./world.ts";
 
 const often = { interval: 2 };
 const web = { name: "web", id: "a", address: "10.0.0.1", port: 80 };
@@ -37,28 +37,23 @@ test("empty data is no value for a codec that never writes it", async () => {
     expect(await createSharedValue(session, "/n", codec).get()).toBeUndefined();
 });
 
-test("settings warn about a value that is invalid at the start, and about a faulty schema", async () => {
+test("settings warn about a value that is invalid at the start, and reject a faulty schema", async () => {
   const session = await (await World.open()).session();
   await session.create("/c");
   for (const [name, data] of Object.entries({ limit: "{", checked: "2" })) await session.create(`/c/${name}`, data);
   const warnings = await collectWarnings(async () => {
     const settings = await openSettings(session, "/c", {
       limit: { codec: json<number>(), default: 1 },
-      checked: { codec: json<unknown>(() => undefined), default: 1 },
-      bare: 5 as never,
       extra: { codec: text, default: "", validate: () => false } as never,
     });
-    await settings.set("extra", {});
+    await expect(settings.set("extra", {})).rejects.toThrow("text must be a string");
     await expect(settings.set("limt" as never, 1 as never)).rejects.toThrow(/one of limit, .*got "limt"/);
   });
-  for (const part of [
-    /\/c\/limit is invalid.*not valid JSON/,
-    /\/c\/checked.*must return the value/,
-    /bare must be \{ codec, default \}/,
-    /no option validate/,
-    /text must be a string/,
-  ])
+  for (const part of [/\/c\/limit is invalid.*not valid JSON/, /no option validate/])
     expect(warnings.join("\n")).toMatch(part);
+  const checked = { codec: json<unknown>(() => undefined), default: 1 };
+  await expect(openSettings(session, "/c", { checked })).rejects.toThrow(/\/c\/checked.*must return the value/);
+  await expect(openSettings(session, "/c", { bare: 5 as never })).rejects.toThrow("bare must be { codec, default }");
 });
 
 test("pick leaves out an instance that is not enabled, as Curator does", async () => {
@@ -75,12 +70,13 @@ test("pick leaves out an instance that is not enabled, as Curator does", async (
 test("a registration keeps its address and port, and warns about what has no effect", async () => {
   const session = await (await World.open()).session();
   const warnings = await collectWarnings(async () => {
-    await registerService(session, "/s", { name: "web", id: "b", host: "10.0.0.2", port: 80 } as never);
+    const homeless = registerService(session, "/s", { name: "web", id: "b", host: "10.0.0.2", port: 80 } as never);
+    await expect(homeless).rejects.toThrow(/invalid-options.*address/);
     const registration = await registerService(session, "/s", web);
     await registration.update({ id: "c", address: undefined, port: undefined } as never);
     expect(registration.instance).toEqual(web);
   });
-  expect(warnings).toEqual([expect.stringMatching(/must have an address/), expect.stringMatching(/name and id/)]);
+  expect(warnings).toEqual([expect.stringMatching(/name and id/)]);
 });
 
 test("observe ends when its session is closed, also with an unread change", async () => {
@@ -122,10 +118,7 @@ test("json without its call is rejected as a codec, and nothing is written", asy
   const session = await (await World.open()).session();
   const codec = json as never;
   const rule = /invalid-options.*codec must .* json\(\), got a function/;
-  await collectWarnings(async () => {
-    const settings = await openSettings(session, "/a", { n: { codec, default: 1 } });
-    await expect(settings.set("n", 2)).rejects.toThrow(rule);
-  });
+  expect(await codeOf(openSettings(session, "/a", { n: { codec, default: 1 } }))).toBe("invalid-options");
   const shared = createSharedValue<number>(session, "/b", codec);
   await expect(shared.set(1)).rejects.toThrow(rule);
   await expect(shared.update(() => 1)).rejects.toThrow(rule);

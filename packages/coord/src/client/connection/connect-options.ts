@@ -37,11 +37,12 @@ export interface ConnectOptions {
   /** Allows a read-only connection to a server that has lost its ensemble. Default false. */
   readonly allowReadOnly?: boolean;
   /**
-   * Starts a new session after the old one expired. Default false: all further calls fail with `session-expired`, and
-   * the program must connect again.
+   * Whether a new session follows an expired one. A session expires if no server responds for 4/3 of its timeout.
    *
-   * A session expires if no server answers for 4/3 of its timeout, also because all servers restart. So programs that
-   * run for long should use `renew: true`. Calls that wait for a connection then continue in the new session.
+   * - Default: it does, unless the program has created an ephemeral node itself, which would be missing in the new
+   *   session. The nodes of recipes do not count. Calls wait for the new session for at most `connectTimeoutMs`.
+   * - True: it always does, and calls wait without a limit.
+   * - False: it never does. All further calls fail with `session-expired`.
    *
    * In a shared directory, it starts a new session if the directory was removed. The directory is created again if its
    * parent exists.
@@ -63,20 +64,23 @@ export interface ConnectOptions {
   /** Seed for the order of the hosts and the length of the pauses. Default: random. */
   readonly seed?: number;
   /**
-   * True if the open session should not keep the process alive. Default false. In a shared directory, a call in flight
-   * still does, but the wait for a lock or a watch does not. A process that ends while it waits for a lock warns with
-   * `TUTTI_LONG_WAIT`.
+   * True if the open session should not keep the process alive. Default false. The wait for a lock or a permit
+   * still does, and in a shared directory so does a call in flight. Watches and elections do not.
    */
   readonly unref?: boolean;
 }
 
-type Defaulted = Omit<ConnectOptions, "signal" | "chroot" | "sasl" | "tls" | "seed" | "auth" | "acl" | "logger">;
+type Defaulted = Omit<
+  ConnectOptions,
+  "signal" | "chroot" | "sasl" | "tls" | "seed" | "auth" | "acl" | "logger" | "renew"
+>;
 
 export interface ResolvedConnectOptions extends Required<Defaulted> {
   readonly sasl: ConnectOptions["sasl"] | undefined;
   readonly tls: ClientTls | undefined;
   readonly logger: Logger | undefined;
   readonly seed: number;
+  readonly renew: boolean | undefined;
 }
 
 const int32Max = 0x7fff_ffff;
@@ -101,7 +105,7 @@ export function resolveConnectOptions(options: ConnectOptions): ResolvedConnectO
     tls: options.tls,
     logger: options.logger ? guardLogger(options.logger) : undefined,
     allowReadOnly: options.allowReadOnly ?? false,
-    renew: options.renew ?? false,
+    renew: options.renew ?? undefined,
     callsMax: options.callsMax ?? 20_000,
     frameBytesMax: options.frameBytesMax ?? 0xf_ffff,
     replyBytesMax: options.replyBytesMax ?? 64 * 1024 * 1024,

@@ -29,7 +29,8 @@ export interface DirectoryLink extends DirectoryLife {
   /** Keeps the process alive during a call of a session with `unref`. */
   readonly onCall?: (call: Promise<unknown>) => void;
   /**
-   * True once after each removal of the directory, if the session has `renew`. The next connection goes to a new tree.
+   * True once after each removal of the directory. The next connection then goes to a new tree, so call it only if the
+   * session renews itself.
    */
   startsOver(): boolean;
   /**

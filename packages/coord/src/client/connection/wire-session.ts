@@ -9,7 +9,7 @@
 // 2. The client dials the next server, and sends the session's id, its password and the last zxid that it has seen.
 // 3. When a server has accepted the session, `#resume` authenticates. `#sendAll` then sets the watches again, sends the
 //    waiting calls, and lets each loop over a persistent watch report a `resync`.
-// If the session has expired instead, the waiting calls fail. With `renew`, they wait for a new session.
+// If the session has expired instead, the waiting calls fail. If it renews itself, they wait for a new session.
 //
 // Invariants:
 // - A server responds in the order of the requests, so each response belongs to the first call in `#sent`. An aborted
@@ -47,6 +47,7 @@ import { PendingCall, type Reply, type WireCallOptions } from "../calls/pending-
 import { probeServer } from "./probe-server.ts";
 import { type SaslClient, beginSaslClient } from "./sasl-client.ts";
 import { ShortWait } from "@tutti/link/short-wait";
+import { Renewal } from "./renewal.ts";
 
 const eventNames: EventNames<SessionEvents> = { owner: "a session", names: { state: true } };
 
@@ -74,6 +75,8 @@ export interface WireTarget {
   readonly nameOf?: (host: number) => string;
   /** Set for a shared directory. */
   readonly directory?: DirectoryLink;
+  /** True if the only server has stopped for good. */
+  readonly hasStopped?: () => boolean;
 }
 
 /** Executes the effects of `ConnectionLife`, and matches replies with calls. */
@@ -87,6 +90,7 @@ export class WireSession {
   readonly options: ResolvedConnectOptions;
   /** undefined: the session is with servers. */
   readonly directory: DirectoryLink | undefined;
+  readonly renewal: Renewal;
   readonly #life: ConnectionLife;
   readonly #dialHost: (host: number) => ByteChannel;
   readonly #clock: ClientClock;
@@ -110,6 +114,9 @@ export class WireSession {
   #stopProbe: (() => void) | undefined;
   #xid = 0;
   #cancelTimer: (() => void) | undefined;
+  /** True from an expiry until a server accepts the next session. */
+  #isRenewing = false;
+  #cancelRenewalLimit: (() => void) | undefined;
   readonly #report: ConnectionReport;
   #closing: Promise<void> | undefined;
   #leaving: Promise<void> | undefined;
@@ -124,14 +131,24 @@ export class WireSession {
   /** Send times of the pings in flight. A reply proves the time of its own ping, not of a later one. */
   #pings = new Fifo<number>();
 
-  constructor(options: ResolvedConnectOptions, { chroot, hostCount, dial, clock, nameOf, directory }: WireTarget) {
+  constructor(options: ResolvedConnectOptions, target: WireTarget) {
+    const { chroot, hostCount, dial, clock, nameOf, directory, hasStopped } = target;
     this.#report = new ConnectionReport(options.logger, nameOf ?? (() => "the server"));
     this.chroot = chroot;
     this.options = options;
     this.#dialHost = dial;
     this.#clock = clock;
     this.directory = directory;
-    this.#life = new ConnectionLife({ ...options, hostCount, directory, prng: createPrng(options.seed) });
+    const renewal = (this.renewal = new Renewal(options.renew, hasStopped));
+    this.#life = new ConnectionLife({
+      ...options,
+      hostCount,
+      directory,
+      prng: createPrng(options.seed),
+      get renew() {
+        return renewal.isOn;
+      },
+    });
   }
 
   get state(): SessionState {
@@ -201,8 +218,29 @@ export class WireSession {
     if (!call.isBackground && this.#unsent.foregroundCount + this.#sent.foregroundCount >= callsMax)
       return call.fail("overloaded", `too many pending calls (callsMax is ${callsMax})`);
     this.#unsent.push(call);
-    if (this.#isReady) this.#sendWaiting();
-    else this.#resumeIfUsed();
+    if (this.#isReady) return this.#sendWaiting();
+    this.#resumeIfUsed();
+    this.#limitRenewal();
+  }
+
+  /** Only with `renew: true` do the program's calls wait for a new session without a limit. */
+  #limitRenewal(): void {
+    if (!this.#isRenewing || isFinal(this.state)) {
+      this.#cancelRenewalLimit?.();
+      this.#cancelRenewalLimit = undefined;
+      return;
+    }
+    const { renew, connectTimeoutMs, unref } = this.options;
+    if (renew === true || this.#unsent.foregroundCount === 0) return;
+    const failCalls = (): void => {
+      this.#cancelRenewalLimit = undefined;
+      const problem = `the session has expired, and no server has accepted a new one within ${connectTimeoutMs} ms`;
+      for (const call of this.#unsent.takeAll()) {
+        if (call.isBackground) this.#unsent.push(call);
+        else call.fail("session-expired", `${problem}; try again, or use renew: true to wait`, this.#report.cause);
+      }
+    };
+    this.#cancelRenewalLimit ??= this.#clock.after(connectTimeoutMs, failCalls, { unref });
   }
 
   /** Sends a request that sets a watch. If the call ends before its reply, the watch is removed from the server. */
@@ -262,7 +300,7 @@ export class WireSession {
     const { state } = this;
     if (state === "closed") return ["closed", "the session was closed"];
     if (state === "refused") return [this.#report.refusalCode, this.#report.refusal];
-    if (state === "expired") return ["session-expired", "the session has expired; connect again, or use renew: true"];
+    if (state === "expired") return ["session-expired", `the session has expired; ${this.renewal.explainEnd()}`];
     return undefined;
   }
 
@@ -321,8 +359,11 @@ export class WireSession {
     if (input.kind === "connectResponse" && isExpired) this.#report.endedByServer(this.directory !== undefined);
     if (isExpired && this.directory !== undefined) this.#failRepeatedWrites();
     if (input.kind === "tick" && effects.some(({ kind }) => kind === "drop")) this.#report.timedOut();
-    if (effects.some(({ kind }) => kind === "resume")) this.#report.accepted();
+    const isAccepted = effects.some(({ kind }) => kind === "resume");
+    if (isAccepted) this.#report.accepted();
+    this.#isRenewing = (this.#isRenewing || isExpired) && !isAccepted;
     this.#perform(effects);
+    this.#limitRenewal();
     this.#armTimer();
   }
 
@@ -331,7 +372,7 @@ export class WireSession {
     this.#xid = 0;
     for (const call of [...this.#sent.takeAll(), ...this.#unsent.takeAll()]) {
       if (call.isSettled) continue;
-      if (call.isRead && this.options.renew) this.#unsent.push(call);
+      if (call.isRead && !isFinal(this.state)) this.#unsent.push(call);
       else
         call.fail("session-expired", "the session has ended, because files of its directory were removed or replaced");
     }
@@ -431,7 +472,7 @@ export class WireSession {
     const isMove = isPlain && this.directory?.hasBegunAlone === true;
     if (!isMove) this.#report.lost(cause);
     this.#drop();
-    if (this.directory?.startsOver() === true) {
+    if (this.renewal.isOn && this.directory?.startsOver() === true) {
       this.#report.vanished();
       this.#step({ kind: "vanished" });
       this.#isDormant = true;

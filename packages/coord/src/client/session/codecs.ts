@@ -1,4 +1,3 @@
-import { warnOnce } from "@tutti/stdx";
 import { CoordError } from "../../coord-error.ts";
 
 /** Converts values to the data of a node, and back. */
@@ -13,7 +12,7 @@ const encoder = new TextEncoder();
 const decoder = new TextDecoder("utf-8", { fatal: true });
 
 /**
- * Text in UTF-8. Decoding throws for other bytes.
+ * Text in UTF-8. Decoding throws for other bytes, and encoding for an object or undefined.
  *
  * ```ts
  * import { connect, text } from "@tutti/coord";
@@ -29,8 +28,8 @@ export const text: DataCodec<string> = {
   encode: (value) => {
     const kind = typeof value;
     if (kind === "object" || kind === "undefined")
-      warnOnce(
-        "TUTTI_CHANGED_DATA",
+      throw new CoordError(
+        "invalid-options",
         `a value of the codec text must be a string, got ${kind}; use json() for other values`,
       );
     return encoder.encode(value);

@@ -13,6 +13,11 @@ type SessionInternals = Pick<
 export const sessionInternals: WeakMap<object, SessionInternals> = new WeakMap();
 
 /** Sends a warning to the process, and to the logger of a session. */
-export function warnOfSession(session: object, code: WarningCode, message: string): void {
-  warnLate(code, message, sessionInternals.get(session)?.options.logger);
+export function warnOfSession(
+  session: object,
+  code: WarningCode,
+  message: string,
+  options?: { readonly repeats: boolean },
+): void {
+  warnLate(code, message, sessionInternals.get(session)?.options.logger, options);
 }

@@ -25,8 +25,6 @@ export interface TransactionContext {
   /** Removes the session's chroot from a path. */
   shown(path: string): string;
   send(ops: readonly MultiOp[], options: CallOptions | undefined): Promise<readonly MultiResult[]>;
-  /** @internal */
-  readonly warnOfDroppedStep?: (message: string) => void;
 }
 
 /** The last operation of a transaction, linked to the one before. So a long transaction takes linear time. */
@@ -53,6 +51,7 @@ function isCause(err: number): boolean {
  * and Stat for a create, the Stat for a set, undefined for a delete or a check.
  *
  * A transaction is immutable: each method returns a new transaction. Chain the calls, or assign their results.
+ * Several transactions may share a start if you commit them in the order in which you built them.
  *
  * ```ts
  * import { connect, type Transaction } from "@tutti/coord";
@@ -79,59 +78,65 @@ export class Transaction<Results extends readonly unknown[] = readonly []> {
 
   /** Returns a new transaction that also creates a node. */
   create(path: string, data: Data = null, options: CreateOptions = {}): Transaction<[...Results, TransactionCreated]> {
-    checkCall("transaction.create", options, createNames);
-    return this.#with("create", this.#context.createOp(path, data, options ?? {}));
+    return this.#with("create", () => {
+      checkCall("transaction.create", options, createNames);
+      return this.#context.createOp(path, data, options ?? {});
+    });
   }
 
   /** Returns a new transaction that also writes the data of a node. */
   set(path: string, data: Data, options: VersionOptions = {}): Transaction<[...Results, Stat]> {
-    const version = versionOf(checkedVersion("transaction.set", options));
-    const bytes = this.#context.bytes(data, path, "set");
-    return this.#with("set", {
-      type: "setData",
-      path: this.#context.path(path, "set"),
-      data: bytes,
-      version,
+    return this.#with("set", () => {
+      const version = versionOf(checkedVersion("transaction.set", options));
+      const bytes = this.#context.bytes(data, path, "set");
+      return { type: "setData", path: this.#context.path(path, "set"), data: bytes, version };
     });
   }
 
   /** Returns a new transaction that also deletes a node. */
   delete(path: string, options: VersionOptions = {}): Transaction<[...Results, undefined]> {
-    const version = versionOf(checkedVersion("transaction.delete", options));
-    return this.#with("delete", { type: "delete", path: this.#context.path(path, "delete"), version });
+    return this.#with("delete", () => {
+      const version = versionOf(checkedVersion("transaction.delete", options));
+      return { type: "delete", path: this.#context.path(path, "delete"), version };
+    });
   }
 
   /** Returns a new transaction that fails unless the node exists. With `version`, it must also have that version. */
   check(path: string, options: VersionOptions = {}): Transaction<[...Results, undefined]> {
-    const version = versionOf(checkedVersion("transaction.check", options));
-    return this.#with("check", { type: "check", path: this.#context.path(path, "check"), version });
+    return this.#with("check", () => {
+      const version = versionOf(checkedVersion("transaction.check", options));
+      return { type: "check", path: this.#context.path(path, "check"), version };
+    });
   }
 
   /** Returns a new transaction with checks that have no entry in the result, such as that a lock is still held. */
   guard(...checks: readonly { readonly path: string; readonly version?: number }[]): Transaction<Results> {
-    let last = this.#last;
-    for (const check of checks) {
-      if (!check)
-        throw new CoordError(
-          "invalid-options",
-          `a guard must be { path }, such as lease.check, got ${showValue(check)}`,
-        );
-      const op = { type: "check", path: this.#context.path(check.path, "check"), version: versionOf(check) } as const;
-      last = { previous: last, op, isGuard: true };
-    }
-    return this.#continue("guard", last);
+    return this.#continue("guard", () => {
+      let last = this.#last;
+      for (const check of checks) {
+        if (!check)
+          throw new CoordError(
+            "invalid-options",
+            `a guard must be { path }, such as lease.check, got ${showValue(check)}`,
+          );
+        const op = { type: "check", path: this.#context.path(check.path, "check"), version: versionOf(check) } as const;
+        last = { previous: last, op, isGuard: true };
+      }
+      return last;
+    });
   }
 
   /**
-   * Applies the transaction. Rejects with the code and the path of the operation that failed. Warns with
-   * `TUTTI_DROPPED_STEP` if methods of this transaction were called, but none of their results has been committed.
+   * Applies the transaction. Rejects with the code and the path of the operation that failed. Rejects with
+   * `invalid-options`, and sends nothing, if the result of an earlier call of a method was never committed.
    */
   async commit(options?: CallOptions): Promise<Results> {
-    checkCall("transaction.commit", options, callNames);
     this.#usage.beginRun((method) => {
-      const problem = `commit ignores a call of ${method}, because the new transaction that it returned was not used`;
-      this.#context.warnOfDroppedStep?.(`${problem}; chain the calls, or write transaction = transaction.${method}(…)`);
+      const problem = `commit would omit a call of ${method}, because the new transaction that it returned was not used`;
+      const remedy = `chain the calls, or write transaction = transaction.${method}(…)`;
+      throw new CoordError("invalid-options", `${problem}; ${remedy}`, { operation: "commit" });
     });
+    checkCall("transaction.commit", options, callNames);
     const steps = inOrder(this.#last);
     const ops = steps.map(({ op }) => op);
     const results = await this.#context.send(ops, options);
@@ -161,11 +166,19 @@ export class Transaction<Results extends readonly unknown[] = readonly []> {
     return result.type === "setData" ? result.stat : undefined;
   }
 
-  #with<Next extends readonly unknown[]>(method: string, op: MultiOp): Transaction<Next> {
-    return this.#continue(method, { previous: this.#last, op, isGuard: false });
+  #with<Next extends readonly unknown[]>(method: string, createOp: () => MultiOp): Transaction<Next> {
+    return this.#continue(method, () => ({ previous: this.#last, op: createOp(), isGuard: false }));
   }
 
-  #continue<Next extends readonly unknown[]>(method: string, last: Step | undefined): Transaction<Next> {
+  #continue<Next extends readonly unknown[]>(method: string, addSteps: () => Step | undefined): Transaction<Next> {
+    let last: Step | undefined;
+    try {
+      last = addSteps();
+    } catch (thrown) {
+      // Otherwise one invalid argument would make all later commits of a shared start fail.
+      this.#usage.markUsed();
+      throw thrown;
+    }
     const next = new Transaction<Next>(this.#context, last);
     // A `guard` without checks adds nothing that could be dropped.
     next.#usage = last === this.#last ? this.#usage : this.#usage.continueWith(method);

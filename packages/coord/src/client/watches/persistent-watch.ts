@@ -1,5 +1,5 @@
 import { offAbort, onAbort } from "@tutti/stdx";
-import { CoordError, type CoordErrorCode } from "../../coord-error.ts";
+import { CoordError } from "../../coord-error.ts";
 import { isFinal, type SessionState } from "../../core/client/session-state.ts";
 import type { WatchCallback, WatchKind } from "../../core/client/watch-registry.ts";
 import { errorCodes } from "../../protocol/error-codes.ts";
@@ -33,9 +33,9 @@ export async function* watchChanges(
   const push = (change: WatchedChange): void => queue.push(change);
   const onResumed = (): void => queue.push({ type: "resync", path });
   const onState = ({ to }: { readonly to: SessionState }): void => {
-    if (!isFinal(to) || (to === "expired" && wire.options.renew)) return;
+    if (!isFinal(to) || (to === "expired" && wire.state !== "expired")) return;
     const code = to === "expired" ? "session-expired" : "auth-failed";
-    const remedy = to === "expired" ? "; connect again, or use renew: true" : "";
+    const remedy = to === "expired" ? `; ${wire.renewal.explainEnd()}` : "";
     const over = new CoordError(code, `watch ${path}: the session has ended${remedy}`, { path, operation: "watch" });
     queue.end(to === "closed" ? undefined : over);
   };
@@ -46,12 +46,8 @@ export async function* watchChanges(
   };
   let release = await withBackground(isBackground, () => addWatch(wire, { path, kind, callback: push, signal }));
   if (release === undefined) {
-    const passing: readonly CoordErrorCode[] = [
-      "connection-lost",
-      ...(wire.options.renew ? (["session-expired"] as const) : []),
-    ];
     const fail = (thrown: unknown): void => queue.end(CoordError.from(thrown, "system-error"));
-    const emulation = await emulateWatch(inBackground(session), { path, recursive, signal, passing, push, fail });
+    const emulation = await emulateWatch(inBackground(session), { path, recursive, signal, push, fail });
     release = () => emulation[Symbol.dispose]();
   }
   try {

@@ -1,19 +1,18 @@
-import { CoordError, type CoordErrorCode } from "../../coord-error.ts";
+import { CoordError } from "../../coord-error.ts";
 import type { WatchEvent } from "../../core/client/watch-registry.ts";
 import { childPath } from "../../core/tree/zookeeper-path.ts";
 import type { Stat } from "../../protocol/records.ts";
 import { warnOfSession } from "../session/session-warnings.ts";
 import type { Session } from "../session/session.ts";
+import { isFinal } from "../../core/client/session-state.ts";
 
 /** The methods of a session that the emulation uses. */
-export type WatchedReads = Pick<Session, "exists" | "children" | "unwatch">;
+export type WatchedReads = Pick<Session, "exists" | "children" | "unwatch" | "state">;
 
 export interface EmulationParts {
   readonly path: string;
   readonly recursive: boolean;
   readonly signal: AbortSignal | undefined;
-  /** After these errors, a read is repeated. */
-  readonly passing: readonly CoordErrorCode[];
   readonly push: (event: WatchEvent) => void;
   /** Called if the emulation cannot continue, because the session has ended or a read failed. */
   readonly fail: (thrown: unknown) => void;
@@ -144,7 +143,7 @@ class Emulation implements Disposable {
       if ((this.#known.get(path)?.numChildren ?? 0) > 0)
         warnOfSession(
           this.#session,
-          "TUTTI_DROPPED_DATA",
+          "TUTTI_OPERATION",
           `the watch of ${this.#parts.path} misses the children of nodes that this session may not read`,
         );
       return;
@@ -172,8 +171,9 @@ class Emulation implements Disposable {
         return await read();
       } catch (thrown) {
         // The next call waits for a connection or the next session.
-        const { passing } = this.#parts;
-        if (!(thrown instanceof CoordError) || !passing.includes(thrown.code) || this.#isDisposed) throw thrown;
+        const code = thrown instanceof CoordError ? thrown.code : undefined;
+        const isRenewed = code === "session-expired" && !isFinal(this.#session.state);
+        if (!(code === "connection-lost" || isRenewed) || this.#isDisposed) throw thrown;
       }
     }
   }

@@ -3,7 +3,6 @@ import { inBackground } from "../../client/calls/background.ts";
 import type { CallWrites } from "../../client/calls/call-writes.ts";
 import type { CallOptions, Created, Session } from "../../client/session/session.ts";
 import { newMark } from "../../client/calls/protected-create.ts";
-import { warnOfSession } from "../../client/session/session-warnings.ts";
 import { CoordError } from "../../coord-error.ts";
 import { childPath } from "../../core/tree/zookeeper-path.ts";
 import { abortOf, checkSession, withLimits } from "../shared/recipe-options.ts";
@@ -19,6 +18,7 @@ import { checked } from "../../client/session/call-options.ts";
 import { endError, Waiter, waitForChange } from "../shared/waiter.ts";
 import { ignore } from "../../client/calls/composite-calls.ts";
 import { createSharedRead } from "../../client/calls/shared-work.ts";
+import { recipeNode } from "../../client/session/recipe-nodes.ts";
 
 /** A barrier that makes all clients wait while it is closed. */
 export interface Barrier {
@@ -96,7 +96,10 @@ export function createBarrier(session: Session, path: string): Barrier {
 
 /** A barrier at which a group of members starts and ends together. */
 export interface DoubleBarrier {
-  /** Waits until `count` members have entered. A member whose call fails does not count. */
+  /**
+   * Waits until `count` members have entered. A member whose call fails does not count. Rejects with `lease-lost` if
+   * another client deletes its node.
+   */
   enter(options?: CallOptions): Promise<void>;
   /** Waits until all members have left. */
   leave(options?: CallOptions): Promise<void>;
@@ -154,7 +157,7 @@ export function createDoubleBarrier(
   };
   const enter = async (signal: AbortSignal, writes: CallWrites): Promise<Created> => {
     const node = { parent: path, mark: newMark(), name: "member" };
-    const own = await createMarkedWithParents(session, node, "", { mode: "ephemeral" });
+    const own = await createMarkedWithParents(session, node, "", recipeNode("ephemeral"));
     ownNodes.add(own);
     try {
       await waitForMembers(inBackground(session), path, { own, count, signal, writes });
@@ -212,12 +215,10 @@ async function waitForMembers(session: Session, path: string, { own, count, sign
       }
       const isLost = !isReady && (await session.exists(own.path, { watch: waiter.at(own.path), signal })) === undefined;
       if (session.id !== own.stat.ephemeralOwner) throw endError(session, "double barrier");
-      if (isLost)
-        warnOfSession(
-          session,
-          "TUTTI_LONG_WAIT",
-          `double barrier ${path}: the node ${own.path} was deleted, so its member does not count, and waits for ${count} others`,
-        );
+      if (isLost) {
+        const message = `double barrier ${path}: the node ${own.path} was deleted, so its member does not count; enter again`;
+        throw new CoordError("lease-lost", message, { path: own.path });
+      }
       if (isReady) return;
       await waiter.wait();
     } finally {

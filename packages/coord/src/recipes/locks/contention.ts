@@ -34,6 +34,7 @@ import { isProven, waitForProof } from "../shared/session-proof.ts";
 import { createMarkedWithParents, deleteOwnNode } from "../shared/steps.ts";
 import { type BlockingRule, ContenderLine } from "./contender-line.ts";
 import { waitForChange } from "../shared/waiter.ts";
+import { recipeNode } from "../../client/session/recipe-nodes.ts";
 
 /** The rules of one kind of lock or election. */
 export interface Contention extends LockPlace {
@@ -130,9 +131,12 @@ async function createOwnNode({ session, parent, root, names, kind, data }: Conte
   removeLostNodes(session, parent);
   const node = { parent, root, mark: markOf(names), name: kind[names] };
   // Do not pass a signal, because an aborted create may leave its node.
-  const { path, stat } = await createMarkedWithParents(inheritBackground(session), node, data, {
-    mode: "ephemeralSequential",
-  });
+  const { path, stat } = await createMarkedWithParents(
+    inheritBackground(session),
+    node,
+    data,
+    recipeNode("ephemeralSequential"),
+  );
   return { path, name: nameOf(path), czxid: stat.czxid, owner: stat.ephemeralOwner };
 }
 

@@ -1,3 +1,5 @@
+import { clearInterval, setInterval } from "node:timers";
+import { timerMsMax } from "@tutti/stdx";
 import { realClock } from "../../client/calls/real-timers.ts";
 import { readOwner } from "../../client/calls/session-owner.ts";
 import { sessionInternals, warnOfSession } from "../../client/session/session-warnings.ts";
@@ -18,23 +20,13 @@ const shareListing = createSharedRead<readonly Contender[]>();
 export interface Wait extends LockPlace {
   /** Name for messages, such as `lock /l`. */
   readonly name: string;
-  /** True if it may well last for ever, as for an election. It then causes no warning. */
+  /** True if it may well last for ever, as for an election. It then causes no warning, and keeps no process alive. */
   readonly isQuiet?: boolean;
 }
 
-/** The waits of sessions with `unref`. */
-const unkeptWaits = new Set<Wait>();
-
-function warnOfUnkeptWaits(): void {
-  for (const { session, name } of unkeptWaits) {
-    const remedy = "its session has unref: true; close the session instead, or give the wait a timeoutMs";
-    warnOfSession(session, "TUTTI_LONG_WAIT", `the process ends while it waits for the ${name}, because ${remedy}`);
-  }
-}
-
 /**
- * Adds the holder to the timeout of a wait in a shared directory. Warns if the wait is long, or if the process ends
- * during it.
+ * Adds the holder to the timeout of a wait in a shared directory, and warns if the wait is long. Keeps the process alive
+ * despite `unref`, because the work under the lock would otherwise never run.
  */
 export async function explainWait<T>(wait: Wait, waiting: Promise<T>): Promise<T> {
   const wire = sessionInternals.get(wait.session);
@@ -46,13 +38,12 @@ export async function explainWait<T>(wait: Wait, waiting: Promise<T>): Promise<T
     if (ended.isOver) return;
     warnOfSession(
       wait.session,
-      "TUTTI_LONG_WAIT",
+      "TUTTI_OPERATION",
       `${wait.name}: still waiting after ${longWaitMs / 1000} s; ${holder}`,
     );
   };
   const cancel = warns && isInDirectory ? realClock.after(longWaitMs, () => void warn(), { unref: true }) : undefined;
-  if (warns && wire?.options.unref === true && unkeptWaits.add(wait).size === 1)
-    process.on("beforeExit", warnOfUnkeptWaits);
+  const keeper = warns && wire?.options.unref === true ? setInterval(() => undefined, timerMsMax) : undefined;
   try {
     return await waiting;
   } catch (thrown) {
@@ -64,7 +55,7 @@ export async function explainWait<T>(wait: Wait, waiting: Promise<T>): Promise<T
   } finally {
     ended.isOver = true;
     cancel?.();
-    if (unkeptWaits.delete(wait) && unkeptWaits.size === 0) process.off("beforeExit", warnOfUnkeptWaits);
+    clearInterval(keeper);
   }
 }
 

@@ -1,3 +1,4 @@
+import { AsyncLocalStorage } from "node:async_hooks";
 import { CoordError } from "../../coord-error.ts";
 import { closeMark } from "./earlier-holders.ts";
 import { holdLease } from "./hold-lease.ts";
@@ -8,9 +9,30 @@ import { sharedLimits } from "../../client/calls/call-limits.ts";
 import { waitWithin } from "../shared/recipe-options.ts";
 import { checked } from "../../client/session/call-options.ts";
 
+/** One holder of the inner lock. All its calls share one lease. */
+interface Holder {
+  readonly acquire: (options: CallOptions) => Promise<Lease>;
+  readonly tryAcquire: (options: CallOptions) => Promise<Lease | undefined>;
+}
+
+/** A call of `hold`. */
+interface Scope {
+  readonly lock: Lock;
+  readonly holder: Holder;
+  /** False once its function has ended. Work that the function has started can outlast it. */
+  isOpen: boolean;
+}
+
+/** The calls of `hold` that enclose the running code, the innermost last. */
+const scopes = new AsyncLocalStorage<readonly Scope[]>();
+
 /**
- * Makes a lock reentrant for all users of the returned object. If the lock is held, `acquire` returns another lease of
- * the same node at once. The node is deleted when the last lease is released.
+ * Makes a lock reentrant. The holder gets another lease of the same node at once, and the node is deleted when the last
+ * lease is released.
+ *
+ * The holder of `hold` is its function, with all that the function calls. So concurrent calls of `hold` exclude each
+ * other. The holder of an `acquire` outside of any `hold` is the returned object: until the release, all its users share
+ * the lock.
  *
  * ```ts
  * import { connect } from "@tutti/coord";
@@ -36,6 +58,47 @@ export function createReentrantLock(lock: Lock): Lock {
       "invalid-options",
       "the argument of createReentrantLock must be a lock, such as createLock(session, path)",
     );
+  const object = createHolder(lock);
+  /** The leases that `acquire` has given to the object, until their release. */
+  const objectLeases = new Set<Lease>();
+  const openScopes = (): readonly Scope[] => scopes.getStore()?.filter(({ isOpen }) => isOpen) ?? [];
+  const findEnclosing = (): Holder | undefined => openScopes().findLast((scope) => scope.lock === reentrant)?.holder;
+  const remember = (lease: Lease): Lease => {
+    objectLeases.add(lease);
+    const release = (options?: CallOptions): Promise<void> => {
+      objectLeases.delete(lease);
+      return lease.release(options);
+    };
+    return { ...lease, release, [Symbol.asyncDispose]: () => release() };
+  };
+  const reentrant: Lock = {
+    acquire: (options) => {
+      const limits = checked("lock.acquire", options);
+      return findEnclosing()?.acquire(limits) ?? object.acquire(limits).then(remember);
+    },
+    tryAcquire: async (options) => {
+      const limits = checked("lock.tryAcquire", options);
+      return findEnclosing()?.tryAcquire(limits) ?? object.tryAcquire(limits).then((lease) => lease && remember(lease));
+    },
+    hold: (run, options) => {
+      const holder = findEnclosing() ?? ([...objectLeases].some(checkAlive) ? object : createHolder(lock));
+      const scope: Scope = { lock: reentrant, holder, isOpen: true };
+      const runInScope: typeof run = async (lease) => {
+        try {
+          return await scopes.run([...openScopes(), scope], run, lease);
+        } finally {
+          scope.isOpen = false;
+        }
+      };
+      // `holdLease` rejects other values.
+      return holdLease(holder.acquire, typeof run === "function" ? runInScope : run, options);
+    },
+    contenders: (options) => lock.contenders(options),
+  };
+  return reentrant;
+}
+
+function createHolder(lock: Lock): Holder {
   let held: Held | undefined;
   const forget = (current: Held): void => {
     if (held === current) held = undefined;
@@ -88,7 +151,7 @@ export function createReentrantLock(lock: Lock): Lock {
       if (lease !== undefined) return lease;
     }
     const attempt = hold(lock.tryAcquire(limits()), "trying");
-    // A waiting call of this object may get the lock meanwhile. It must not release it before this one has its share.
+    // A waiting call of this holder may get the lock meanwhile. It must not release it before this one has its share.
     const first = (held ??= attempt);
     first.count += 1;
     try {
@@ -98,13 +161,7 @@ export function createReentrantLock(lock: Lock): Lock {
       void releaseIfUnused(first, forget);
     }
   };
-  const reentrant: Lock = {
-    acquire: (options) => acquire(checked("lock.acquire", options)),
-    tryAcquire: async (options) => tryAcquire(checked("lock.tryAcquire", options)),
-    hold: (run, options) => holdLease((limits) => reentrant.acquire(limits), run, options),
-    contenders: (options) => lock.contenders(options),
-  };
-  return reentrant;
+  return { acquire, tryAcquire };
 }
 
 /** An attempt on the inner lock, whose lease all users share. */

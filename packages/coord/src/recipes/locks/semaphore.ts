@@ -15,6 +15,7 @@ import { isProven, waitForProof } from "../shared/session-proof.ts";
 import { childrenOf, createMarkedWithParents, deleteOwnNode } from "../shared/steps.ts";
 import { checked } from "../../client/session/call-options.ts";
 import { Waiter } from "../shared/waiter.ts";
+import { recipeNode } from "../../client/session/recipe-nodes.ts";
 
 /** A limited number of permits. */
 export interface Semaphore {
@@ -79,7 +80,7 @@ export function createSemaphore(
     const background = inBackground(session);
     removeLostNodes(session, leases);
     const node = { parent: leases, root: path, mark: newMark(), name: "lease-" };
-    const { path: own, stat } = await createMarkedWithParents(background, node, id, { mode: "ephemeralSequential" });
+    const { path: own, stat } = await createMarkedWithParents(background, node, id, recipeNode("ephemeralSequential"));
     try {
       for (;;) {
         const waiter = new Waiter(session, signal, "semaphore");

@@ -1,4 +1,4 @@
-import { checkNumber, createPrng, kinds, type OptionNames, type Prng } from "@tutti/stdx";
+import { checkNumber, createPrng, kinds, type OptionNames, type Prng, showValue } from "@tutti/stdx";
 import { inBackground } from "../../client/calls/background.ts";
 import { warnOfSession } from "../../client/session/session-warnings.ts";
 import type { CallOptions, EventSource, Session } from "../../client/session/session.ts";
@@ -12,6 +12,7 @@ import type { PersistentNode } from "./persistent-node.ts";
 import { checkSession, waitWithin, withLimits } from "../shared/recipe-options.ts";
 import { retry } from "../shared/steps.ts";
 import { checked, callNames } from "../../client/session/call-options.ts";
+import { RecipeEnd } from "../shared/recipe-end.ts";
 
 const decoder = new TextDecoder();
 const discoveryNames: OptionNames<DiscoveryOptions> = { strategy: true, seed: true, ...callNames };
@@ -44,15 +45,15 @@ export interface Registration extends PersistentNode {
   /** The instance as it is registered. */
   readonly instance: ServiceInstance;
   /**
-   * Changes some fields of the instance, such as its weight or payload. A closed or replaced instance only warns; see
-   * `set`.
+   * Changes some fields of the instance, such as its weight or payload. Rejects with `lease-lost` if the
+   * instance is closed or replaced.
    */
   update(change: ServiceChange, options?: CallOptions): Promise<void>;
 }
 
 /** The known instances of a service. Instances that the session may not read are left out, with a warning. */
 export interface Services extends AsyncDisposable {
-  /** The last known instances. Warns if the updates have ended with an error. */
+  /** The last known instances. If the updates have ended with an error, throws with its code. */
   all(): readonly ServiceInstance[];
   /**
    * Returns an enabled instance for the next request. Throws `no-node` if there is none. If the updates have ended with
@@ -108,10 +109,8 @@ export async function registerService(
   checkNodeName(id, "instance id");
   checkWeight(instance);
   if (typeof instance.address !== "string")
-    warnOfSession(
-      session,
-      "TUTTI_LIKELY_MISTAKE",
-      `registerService: an instance of ${name} must have an address, or clients may not find it`,
+    throw invalidOptions(
+      `registerService: the address of an instance must be a string, got ${showValue(instance.address)}`,
     );
   let current = instance;
   const registrationTimeUTC = Date.now();
@@ -140,8 +139,13 @@ export async function registerService(
       const { address = current.address, port = current.port } = change ?? {};
       const next = { ...merged, name, id, address, port };
       checkWeight(next);
+      const given = checked("registration.update", limits);
+      const previous = current;
       current = next;
-      await node.set(encoded(), checked("registration.update", limits));
+      await node.set(encoded(), given).catch((thrown: unknown) => {
+        if (current === next && thrown instanceof CoordError && !thrown.maybeApplied) current = previous;
+        throw thrown;
+      });
     },
   };
 }
@@ -193,7 +197,9 @@ export async function discoverService(
   await withLimits(limits, { what, session }, (signal) =>
     retry(() => inBackground(session).ensurePath(path, { signal })),
   );
-  const { cache, failure, children } = createChildrenCache(session, path, `the list of ${what}`);
+  const { cache, children } = createChildrenCache(session, path);
+  const end = new RecipeEnd(`the list of ${what}`);
+  const stopped = cache.stopped.then((error) => end.record(error));
   await waitWithin(cache.ready, limits, what).catch((thrown: unknown) => {
     void cache.close();
     throw thrown;
@@ -210,14 +216,9 @@ export async function discoverService(
   return {
     all,
     events: cache.events,
-    stopped: cache.stopped,
+    stopped,
     pick: () => {
-      const cause = failure();
-      if (cause !== undefined) {
-        const remedy =
-          cause.code === "session-expired" ? "; connect with renew: true to continue in a new session" : "";
-        throw new CoordError(cause.code, `${what}: the list is no longer updated${remedy}`, { path, cause });
-      }
+      end.check();
       choices ??= listChoices(parseInstances(children()));
       const [first] = choices;
       if (first === undefined) {

@@ -11,6 +11,7 @@ import { checkSession, waitWithin, withLimits } from "../shared/recipe-options.t
 import { retry } from "../shared/steps.ts";
 import { ignore } from "../../client/calls/composite-calls.ts";
 import { checked } from "../../client/session/call-options.ts";
+import { RecipeEnd } from "../shared/recipe-end.ts";
 
 const groupNames: OptionNames<GroupOptions> = { id: true, data: true, ...claimNames };
 
@@ -28,13 +29,16 @@ export interface GroupOptions extends ClaimOptions {
 /** A group whose members know each other. */
 export interface Group extends AsyncDisposable {
   /**
-   * Data of all known members by id. Members that the session may not read are left out, with a warning. Also warns if
-   * the updates have ended with an error.
+   * Data of all known members by id. Members that the session may not read are left out, with a warning. Throws the
+   * error of `stopped`, if there is one.
    */
   members(): ReadonlyMap<string, string>;
   /** Changes of the group. The paths are those of the members' nodes. */
   readonly events: EventSource<CacheEvents>;
-  /** Resolves when the list is no longer updated: with the error, or undefined after `close`. */
+  /**
+   * Resolves when the list is no longer updated, or the node of this member cannot be kept: with the error, or undefined
+   * after `close`.
+   */
   readonly stopped: Promise<CoordError | undefined>;
   /** Leaves the group. While no server answers, it resolves when the session is over. See `PersistentNode.close`. */
   close(options?: CallOptions): Promise<void>;
@@ -65,7 +69,7 @@ export async function joinGroup(session: Session, path: string, options: GroupOp
   const background = inBackground(session);
   await withLimits(limits, { what, session }, (signal) => retry(() => background.ensurePath(path, { signal })));
   const node = await claimId(session, childPath(path, id), data, { what, takeOver, ...limits });
-  const { cache, children } = createChildrenCache(session, path, `the list of the members of ${path}`);
+  const { cache, children } = createChildrenCache(session, path);
   const end = async (): Promise<void> => {
     await Promise.all([cache.close(), node.close()]);
   };
@@ -81,15 +85,25 @@ export async function joinGroup(session: Session, path: string, options: GroupOp
     close().catch(() => undefined);
     throw thrown;
   }
+  const ending = new RecipeEnd(`the group ${path}`);
+  const nodeStopped = node.stopped.then((error) =>
+    error === undefined || error.code === "closed" ? cache.stopped : error,
+  );
+  const stopped = Promise.race([cache.stopped, nodeStopped]).then((error) => {
+    // Listeners must not get changes of a list that they cannot read.
+    void cache.close();
+    return ending.record(error);
+  });
   const decoder = new TextDecoder();
   return {
     members: () => {
+      ending.check();
       const members = new Map<string, string>();
       for (const [child, bytes] of children()) members.set(nameOf(child), decoder.decode(bytes));
       return members;
     },
     events: cache.events,
-    stopped: cache.stopped,
+    stopped,
     close,
     [Symbol.asyncDispose]: () => close(),
   };

@@ -1,4 +1,4 @@
-import { type EventNames, guardListeners, offAbort, onAbort, type OptionNames } from "@tutti/stdx";
+import { type EventNames, guardListeners, linkSignals, offAbort, onAbort, type OptionNames } from "@tutti/stdx";
 import { EventEmitter } from "eventemitter3";
 import { inBackground } from "../../client/calls/background.ts";
 import { ignore } from "../../client/calls/composite-calls.ts";
@@ -17,6 +17,8 @@ import { createLock, type Lock } from "../locks/lock.ts";
 import { warnOfStop } from "../shared/stop-warning.ts";
 import { warnOfSession } from "../../client/session/session-warnings.ts";
 import { checked } from "../../client/session/call-options.ts";
+import { RecipeEnd } from "../shared/recipe-end.ts";
+import { endError } from "../shared/waiter.ts";
 
 const partitionsNames: OptionNames<PartitionsOptions> = { id: true, partitions: true, ...claimNames };
 
@@ -30,7 +32,7 @@ export interface PartitionsOptions extends ClaimOptions {
 
 /** Changes of a member's partitions. */
 export interface PartitionsEvents {
-  /** This member owns the partition until the lease's signal aborts or `released` is emitted. */
+  /** This member owns the partition until the lease's signal aborts: at a loss, a move to another member, or `close`. */
   acquired: [partition: string, lease: Lease];
   /** The partition was lost or given back. Another member may own it now. */
   released: [partition: string];
@@ -45,7 +47,7 @@ const eventNames: EventNames<PartitionsEvents> = {
 export interface Partitions extends AsyncDisposable {
   /** Subscribes to events with `on`, `once` and `off`. */
   readonly events: EventSource<PartitionsEvents>;
-  /** Partitions that this member owns, with their leases. */
+  /** Partitions that this member owns, with their leases. Throws the error of `stopped`, if there is one. */
   owned(): ReadonlyMap<string, Lease>;
   /** Resolves when this member no longer takes part: with the error, or undefined after `close`. */
   readonly stopped: Promise<CoordError | undefined>;
@@ -87,7 +89,7 @@ function haveDifferentNames(hashes: readonly string[]): boolean {
 
 function warnOfDifferentNames(session: Session, path: string): void {
   const problem = `the members of ${path} list different partitions, so some partitions may have no owner`;
-  warnOfSession(session, "TUTTI_LIKELY_MISTAKE", `${problem}; give all members the same list`);
+  warnOfSession(session, "TUTTI_OPERATION", `${problem}; give all members the same list`);
 }
 
 /**
@@ -142,13 +144,13 @@ export async function joinPartitions(session: Session, path: string, given: Part
   const onReleased = (partition: string): void => {
     if (owned.delete(partition)) inMicrotask(() => events.emit("released", partition));
   };
+  const ending = new RecipeEnd(`the member ${id} of ${path}`);
   let isClosed = false;
   let hasWarned = false;
   let wanted: ReadonlySet<string> = new Set();
   /** Ends the member if its session has ended. Returns true if it still takes part. */
   const checkActive = (): boolean => {
-    if (!isClosed && isFinal(session.state))
-      fail(new CoordError("session-expired", `partitions ${path}: the session has ended`, { path }));
+    if (!isClosed && isFinal(session.state)) fail(endError(session, `partitions ${path}`, path));
     return !isClosed;
   };
   const hold = (partition: string): void => {
@@ -198,8 +200,11 @@ export async function joinPartitions(session: Session, path: string, given: Part
     resolveStopped = resolve;
   });
   const fail = (error: CoordError): void => {
-    resolveStopped(error);
+    if (isClosed) return;
     void close();
+    for (const partition of [...owned.keys()]) onReleased(partition);
+    // The listeners of `released` may still call `owned`.
+    inMicrotask(() => resolveStopped(ending.record(error)));
   };
   let closing: Promise<void> | undefined;
   const close = (options: CallOptions = {}): Promise<void> => {
@@ -215,7 +220,11 @@ export async function joinPartitions(session: Session, path: string, given: Part
     if (error !== undefined && checkActive()) fail(error);
   });
   distribute();
-  return { events, owned: () => owned, stopped, close, [Symbol.asyncDispose]: () => close() };
+  const readOwned = (): ReadonlyMap<string, Lease> => {
+    ending.check();
+    return owned;
+  };
+  return { events, owned: readOwned, stopped, close, [Symbol.asyncDispose]: () => close() };
 }
 
 interface HoldOptions {
@@ -239,8 +248,20 @@ async function ownPartition(
       if (hasCode(thrown, "aborted", "lease-lost", "session-expired", "connection-lost", "closed")) continue;
       throw thrown;
     }
-    onAcquired(lease);
-    await firstAbort(stop, lease.signal);
+    const ending = new AbortController();
+    const { path } = lease;
+    const giveBack = (): void =>
+      ending.abort(new CoordError("lease-lost", `${path}: the partition was given back`, { path }));
+    const linked = linkSignals([lease.signal, ending.signal]);
+    const release = (options?: CallOptions): Promise<void> => {
+      giveBack();
+      return lease.release(options);
+    };
+    onAcquired({ ...lease, signal: linked.signal, release, [Symbol.asyncDispose]: () => release() });
+    await firstAbort(stop, linked.signal);
+    // The work must end before another member can get the partition.
+    giveBack();
+    linked[Symbol.dispose]();
     onReleased();
     await lease.release().catch(ignore("not-read-only"));
   }

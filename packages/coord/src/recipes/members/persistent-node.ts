@@ -11,7 +11,7 @@ import { deleteIfOwn, retry, whileSessionLasts } from "../shared/steps.ts";
 import { warnWhenStopped } from "../shared/stop-warning.ts";
 import { checked } from "../../client/session/call-options.ts";
 import { Waiter } from "../shared/waiter.ts";
-import { warnOfSession } from "../../client/session/session-warnings.ts";
+import { recipeNode } from "../../client/session/recipe-nodes.ts";
 
 /** An ephemeral node that is created again whenever it is deleted. */
 export interface PersistentNode extends AsyncDisposable {
@@ -22,8 +22,8 @@ export interface PersistentNode extends AsyncDisposable {
   /** Resolves when the node is no longer kept alive: with the error, or undefined after `close`. */
   readonly stopped: Promise<CoordError | undefined>;
   /**
-   * Replaces the data. After `close`, or while another session owns the node, it writes nothing, resolves, and warns
-   * once. If it fails, the node may still get the data when it is created again, so the error has `maybeApplied`.
+   * Replaces the data. After `close`, or while another session owns the node, it rejects with `lease-lost`. If it fails
+   * before `close`, the node may still get the data when it is created again, so the error has `maybeApplied`.
    */
   set(data: Data, options?: CallOptions): Promise<void>;
   /**
@@ -64,7 +64,7 @@ export interface KeptNodeOptions extends PersistentNodeOptions {
  * import { startServer } from "@tutti/coord/server";
  *
  * const server = await startServer();
- * const session = await connect(server, { renew: true });
+ * const session = await connect(server);
  * const node = createPersistentNode(session, "/workers/ann", "idle");
  * await node.ready;
  * console.log(await session.children("/workers")); // => [ 'ann' ]
@@ -134,7 +134,8 @@ export function keepNodeAlive(
             await ready;
             await mutex.run(() => retry(() => keeper.write(session, next, { signal, writes })));
           } catch (thrown) {
-            const isNeverStored = isFinal(session.state) || hasCode(thrown, "invalid-options", "data-too-large");
+            const isNeverStored =
+              stop.signal.aborted || isFinal(session.state) || hasCode(thrown, "invalid-options", "data-too-large");
             throw isNeverStored ? thrown : asMaybeApplied(thrown);
           }
         },
@@ -160,7 +161,6 @@ class NodeKeeper {
   /** Sessions of this client that owned the node. What is left of them may be replaced at once. */
   readonly #ownSessions = new Set<bigint>();
   #hasExisted = false;
-  #hasWarned = false;
   /** Resolves when `run` has next put the node in place, or found another owner. Rejects when `run` has ended. */
   #nextPass = createPass();
 
@@ -212,7 +212,7 @@ class NodeKeeper {
       if (closing.aborted) break;
       if (stat?.ephemeralOwner !== session.id) {
         if (stat !== undefined && !this.#ownSessions.has(stat.ephemeralOwner))
-          return this.#warnOfSkip("another session owns the node");
+          throw this.#lostError("another session owns the node");
         // `run` creates a missing node with the latest data, and so replaces that of an earlier session.
         await writes
           .track(raceAbort(pass, signal, () => abortOf(signal, `set ${this.#path}`)))
@@ -228,13 +228,12 @@ class NodeKeeper {
         if (!hasCode(thrown, "bad-version", "no-node")) throw thrown;
       }
     }
-    this.#warnOfSkip("close() was called");
+    throw this.#lostError("close() was called");
   }
 
-  #warnOfSkip(reason: string): void {
-    if (this.#hasWarned) return;
-    this.#hasWarned = true;
-    warnOfSession(this.#session, "TUTTI_SKIPPED_WRITE", `${this.#path} was not updated, because ${reason}`);
+  #lostError(reason: string): CoordError {
+    const path = this.#path;
+    return new CoordError("lease-lost", `${path} was not updated, because ${reason}`, { path, operation: "set" });
   }
 
   /** Returns true if there is nothing to do until the node changes. */
@@ -257,7 +256,7 @@ class NodeKeeper {
     await this.#session
       .transaction()
       .delete(this.#path, { version: stat.version })
-      .create(this.#path, content(), { mode: "ephemeral" })
+      .create(this.#path, content(), recipeNode("ephemeral"))
       .commit({ signal });
     return false;
   }
@@ -283,7 +282,7 @@ function createPass(): PromiseWithResolvers<void> {
 
 async function createWithParents(session: Session, path: string, data: Data, signal: AbortSignal): Promise<void> {
   try {
-    await session.create(path, data, { mode: "ephemeral", signal });
+    await session.create(path, data, { ...recipeNode("ephemeral"), signal });
   } catch (thrown) {
     if (!hasCode(thrown, "no-node")) throw thrown;
     await session.ensurePath(parentOf(path), { signal });

@@ -1,7 +1,6 @@
 import { checkNumber, kinds } from "@tutti/stdx";
 import { type CallWrites, withWrites } from "../../client/calls/call-writes.ts";
 import type { CallOptions, Session } from "../../client/session/session.ts";
-import { warnOfSession } from "../../client/session/session-warnings.ts";
 import { CoordError, invalidOptions } from "../../coord-error.ts";
 import { hasCode, waitWithin } from "../shared/recipe-options.ts";
 import { isProven, waitForProof } from "../shared/session-proof.ts";
@@ -23,7 +22,7 @@ export interface ClaimedItem {
   /**
    * Puts the item back behind the waiting ones, with the next `attempt`. It is available after `delayMs`, default 0.
    * This is one transaction, so the item is neither lost nor doubled. Fails as `done` does. If somebody else has
-   * removed the item, it stays removed, with a warning.
+   * removed the item, it stays removed.
    */
   retry(options?: CallOptions & { readonly delayMs?: number }): Promise<void>;
   /**
@@ -72,10 +71,10 @@ export async function claimItem(
     throw thrown;
   }
   if (session.id !== sessionId) return undefined;
-  const removal = session.transaction().delete(lock).delete(entry);
+  const removal = (): Transaction<readonly unknown[]> => session.transaction().delete(lock).delete(entry);
   let isGivenUp = false;
   let releasing: Promise<void> | undefined;
-  const finish = async (transaction: Transaction<readonly unknown[]>, { isRetry = false } = {}): Promise<void> => {
+  const finish = async (transaction: Transaction<readonly unknown[]>): Promise<void> => {
     const lost = new CoordError("lease-lost", `${entry}: the claim was lost`, { path: entry });
     await withWrites(async (writes) => {
       let finishing: Promise<void> | undefined;
@@ -90,25 +89,19 @@ export async function claimItem(
         () => false,
       );
       if (isFinished !== true) throw lost;
-      if (isRetry && !writes.maybeApplied)
-        warnOfSession(
-          session,
-          "TUTTI_SKIPPED_WRITE",
-          `retry ${entry}: the item is not put back, because another client has removed it`,
-        );
     });
     isGivenUp = true;
   };
   return {
     data,
     attempt,
-    done: (options = {}) => waitWithin(finish(removal), checked("item.done", options), `done ${entry}`),
+    done: (options = {}) => waitWithin(finish(removal()), checked("item.done", options), `done ${entry}`),
     retry: async (options) => {
       const { delayMs = 0, ...limits } = checked("item.retry", options, retryNames);
       const next = nextEntry(dueAfter(delayMs));
       if (isGivenUp) throw new CoordError("lease-lost", `${entry}: the claim has already ended`, { path: entry });
-      const replacement = removal.create(next, data, { mode: "persistentSequential" });
-      await waitWithin(finish(replacement, { isRetry: true }), limits, `retry ${entry}`);
+      const replacement = removal().create(next, data, { mode: "persistentSequential" });
+      await waitWithin(finish(replacement), limits, `retry ${entry}`);
     },
     release: (options = {}) => {
       isGivenUp = true;

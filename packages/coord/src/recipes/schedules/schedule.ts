@@ -44,7 +44,7 @@ export interface ScheduleOptions {
   readonly interrupted?: "skip" | "repeat";
   /**
    * Receives the errors of `run`. The tick counts as done, and the schedule continues. Default: a warning for each
-   * message.
+   * failure.
    */
   readonly onError?: (error: unknown, tick: Tick) => void;
   /** Id of this instance, which others can read with `leader`. */
@@ -90,7 +90,7 @@ const aheadPollMs = 1000;
  * import { startServer } from "@tutti/coord/server";
  *
  * const server = await startServer();
- * const session = await connect(server, { renew: true });
+ * const session = await connect(server);
  * const first = Promise.withResolvers<Tick>();
  * const schedule = startSchedule(session, "/cleanup", { intervalMs: 50, run: (tick) => first.resolve(tick) });
  * console.log((await first.promise).time.getTime() % 50); // => 0
@@ -240,7 +240,7 @@ async function waitForTick(term: Term, { lastMs, firstMs, signal }: TickWait): P
       const problem = `the schedule ${parentOf(node)} runs nothing until its stored last tick, ${new Date(lastMs).toISOString()}, has passed`;
       warnOfSession(
         session,
-        "TUTTI_LONG_WAIT",
+        "TUTTI_OPERATION",
         `${problem}; correct this clock, or delete the node ${node} if an earlier one was wrong`,
       );
     }
@@ -272,7 +272,9 @@ async function runTick({ session, node, options: { run, onError } }: Term, tick:
   } catch (thrown) {
     if (tick.signal.aborted) return false;
     if (onError === undefined)
-      warnOfSession(session, "TUTTI_OPERATION", `the task of ${parentOf(node)} failed: ${String(thrown)}`);
+      warnOfSession(session, "TUTTI_OPERATION", `the task of ${parentOf(node)} failed: ${String(thrown)}`, {
+        repeats: true,
+      });
     else runGuarded(() => onError(thrown, tick));
   }
   return !tick.signal.aborted;

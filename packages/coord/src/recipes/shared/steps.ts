@@ -10,6 +10,7 @@ import { whenWritable } from "../../client/calls/when-writable.ts";
 import { type CallWrites, withWrites } from "../../client/calls/call-writes.ts";
 import { ensurePath, ignore } from "../../client/calls/composite-calls.ts";
 import { addStateListener, removeStateListener } from "../../client/session/state-listeners.ts";
+import { recipeNode } from "../../client/session/recipe-nodes.ts";
 
 /** Number of lost replies after which a step fails. */
 const attemptsMax = 50;
@@ -172,7 +173,7 @@ export async function claim(
 ): Promise<boolean> {
   for (let attempt = 1; ; attempt += 1) {
     try {
-      await session.create(path, mark, { mode: "ephemeral", ...options });
+      await session.create(path, mark, { ...recipeNode("ephemeral"), ...options });
       return true;
     } catch (thrown) {
       if (hasCode(thrown, "connection-lost") && (await isOurs(inBackground(session), path, mark))) return true;

@@ -7,7 +7,7 @@ import { isFinal } from "../../core/client/session-state.ts";
 export function warnOfStop(session: Session, what: string, error: CoordError | undefined): void {
   if (error === undefined || isFinal(session.state)) return;
   const message = `${what} has stopped: ${error.message}; remove the cause, and start the recipe again`;
-  warnOfSession(session, "TUTTI_STOPPED_RECIPE", message);
+  warnOfSession(session, "TUTTI_OPERATION", message);
 }
 
 /** Calls `warnOfStop` at the end of a recipe. A failed start needs no warning, because `ready` rejects. */

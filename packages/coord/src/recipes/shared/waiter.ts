@@ -73,12 +73,12 @@ export class Waiter {
   }
 }
 
-export function endError(session: Session, what: string): CoordError {
+export function endError(session: Session, what: string, path?: string): CoordError {
   const { state } = session;
   const code = state === "closed" ? "closed" : state === "refused" ? "auth-failed" : "session-expired";
   const refusal = state === "refused" ? sessionInternals.get(session)?.refusal : undefined;
   const reason = refusal === undefined ? "" : `, because ${refusal}`;
-  return new CoordError(code, `${what}: the session has ended${reason}`, { operation: what });
+  return new CoordError(code, `${what}: the session has ended${reason}`, { operation: what, path });
 }
 
 /** Waits until a node changes. Returns true if it is deleted. */

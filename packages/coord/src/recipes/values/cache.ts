@@ -10,6 +10,7 @@ import { checkSession, hasCode, waitWithin } from "../shared/recipe-options.ts";
 import { childrenOf } from "../shared/steps.ts";
 import { warnWhenStopped } from "../shared/stop-warning.ts";
 import { checked } from "../../client/session/call-options.ts";
+import { RecipeEnd } from "../shared/recipe-end.ts";
 
 /** A change in a cache. A node that was deleted and created again at once is `changed`, and has another `czxid`. */
 export type CacheChange =
@@ -44,7 +45,8 @@ export interface CacheOptions {
  * A local copy of a part of the tree, which is kept up to date.
  *
  * It may lag behind the servers, especially while there is no connection. Each node shows a state that existed, and
- * these states never go back in time. After a reconnect, the cache reads all nodes again.
+ * these states never go back in time. After a reconnect, the cache reads all nodes again. If an error has
+ * stopped the cache, `get` and `nodes` throw it.
  */
 export interface NodeCache extends AsyncDisposable {
   /** Subscribes to events with `on`, `once` and `off`. */
@@ -67,11 +69,12 @@ const readsMax = 200;
 
 class WatchedCache implements NodeCache {
   readonly events: EventEmitter<CacheEvents> = guardListeners(new EventEmitter<CacheEvents>(), eventNames);
-  readonly nodes: Map<string, NodeData> = new Map<string, NodeData>();
   readonly ready: Promise<void>;
   readonly stopped: Promise<CoordError | undefined>;
   readonly #session: Session;
   readonly #root: string;
+  readonly #nodes = new Map<string, NodeData>();
+  readonly #end: RecipeEnd;
   readonly #depthMax: number;
   readonly #nodesMax: number;
   readonly #skipsUnreadable: boolean;
@@ -85,6 +88,7 @@ class WatchedCache implements NodeCache {
   ) {
     this.#session = inBackground(session);
     this.#root = root;
+    this.#end = new RecipeEnd(`the cache of ${root}`);
     this.#depthMax = depths[scope];
     this.#nodesMax = nodesMax;
     this.#skipsUnreadable = skipUnreadable;
@@ -94,16 +98,18 @@ class WatchedCache implements NodeCache {
     });
     // Avoids an unhandled rejection. `stopped` reports the error, too.
     this.ready.catch(() => undefined);
-    this.stopped = this.#follow(() => settle?.resolve()).then(
-      () => undefined,
-      (thrown: unknown) => {
-        return this.#failure ?? (this.#stop.signal.aborted ? undefined : CoordError.from(thrown, "system-error"));
-      },
-    );
+    this.stopped = this.#follow(() => settle?.resolve())
+      .catch((thrown: unknown) => this.#fail(thrown))
+      .then(() => this.#end.record(this.#failure));
     warnWhenStopped(session, `the cache of ${root}`, this);
     void this.stopped.then((error) => {
       settle?.reject(error ?? new CoordError("closed", `cache ${root}: closed before it was ready`, { path: root }));
     });
+  }
+
+  get nodes(): ReadonlyMap<string, NodeData> {
+    this.#end.check();
+    return this.#nodes;
   }
 
   get(path: string): NodeData | undefined {
@@ -119,6 +125,12 @@ class WatchedCache implements NodeCache {
     return this.close();
   }
 
+  #fail(thrown: unknown): void {
+    if (this.#stop.signal.aborted) return;
+    this.#failure = CoordError.from(thrown, "system-error");
+    this.#stop.abort();
+  }
+
   async #follow(onReady: () => void): Promise<void> {
     const { signal } = this.#stop;
     const recursive = this.#depthMax > 0;
@@ -132,11 +144,7 @@ class WatchedCache implements NodeCache {
         // Replies come in the order of the requests, so a later read never shows an older state.
         const reading: Promise<void> = this.#read(path).then(
           () => void reads.delete(reading),
-          (thrown: unknown) => {
-            if (this.#stop.signal.aborted) return;
-            this.#failure = CoordError.from(thrown, "system-error");
-            this.#stop.abort();
-          },
+          (thrown: unknown) => this.#fail(thrown),
         );
         reads.add(reading);
         // The oldest read ends first. A race would subscribe to all reads for each event.
@@ -172,7 +180,7 @@ class WatchedCache implements NodeCache {
       }
       level = next;
     }
-    for (const path of this.nodes.keys()) if (!seen.has(path)) this.#remove(path);
+    for (const path of this.#nodes.keys()) if (!seen.has(path)) this.#remove(path);
     for (const [path, node] of postponed) this.#store(path, node);
   }
 
@@ -189,7 +197,7 @@ class WatchedCache implements NodeCache {
     if (!this.#skipsUnreadable || path === this.#root || !hasCode(thrown, "no-auth")) return false;
     warnOfSession(
       this.#session,
-      "TUTTI_DROPPED_DATA",
+      "TUTTI_OPERATION",
       `${this.#root} has nodes that this session may not read; they are left out`,
     );
     return true;
@@ -208,18 +216,18 @@ class WatchedCache implements NodeCache {
       this.#remove(path);
       return false;
     }
-    const isFull = this.nodes.size >= this.#nodesMax;
-    if (!isFull || this.nodes.has(path)) this.#store(path, node);
+    const isFull = this.#nodes.size >= this.#nodesMax;
+    if (!isFull || this.#nodes.has(path)) this.#store(path, node);
     else if (postponed === undefined) throw this.#tooManyNodes();
     else postponed.set(path, node);
     return true;
   }
 
   #store(path: string, node: NodeData): void {
-    const old = this.nodes.get(path);
+    const old = this.#nodes.get(path);
     // Compare zxids, because a node that was deleted and created again may have the same version.
     if (old?.stat.mzxid === node.stat.mzxid && old.stat.czxid === node.stat.czxid) return;
-    this.nodes.set(path, node);
+    this.#nodes.set(path, node);
     this.#emitChange({ type: old === undefined ? "added" : "changed", path, node });
   }
 
@@ -229,12 +237,12 @@ class WatchedCache implements NodeCache {
   }
 
   #remove(path: string): void {
-    if (this.nodes.delete(path)) this.#emitChange({ type: "removed", path });
+    if (this.#nodes.delete(path)) this.#emitChange({ type: "removed", path });
   }
 
   /** Emits the event later, so that an exception in a listener cannot end the cache. */
   #emitChange(change: CacheChange): void {
-    inMicrotask(() => this.events.emit("change", change));
+    inMicrotask(() => this.#stop.signal.aborted || this.events.emit("change", change));
   }
 }
 

@@ -7,6 +7,7 @@ import { createSessionMaps } from "../../client/calls/shared-work.ts";
 import { CoordError } from "../../coord-error.ts";
 import { hasCode, throwIfAborted } from "../shared/recipe-options.ts";
 import { deleteOwnNode, ensureReliably } from "../shared/steps.ts";
+import { recipeNode } from "../../client/session/recipe-nodes.ts";
 
 /** The ephemeral node with the sequence number of a session's last write. */
 interface Marker {
@@ -98,7 +99,7 @@ async function writeUntilApplied(
 
 async function createMarker(session: Session, path: string): Promise<Marker> {
   const node = { parent: path, mark: newMark(), name: "add" };
-  const created = await createMarked(session, node, "0", { mode: "ephemeral" });
+  const created = await createMarked(session, node, "0", recipeNode("ephemeral"));
   return { path: created.path, sessionId: created.stat.ephemeralOwner, sequence: 0 };
 }
 

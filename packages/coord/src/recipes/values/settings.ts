@@ -1,15 +1,16 @@
-import { checkOptions, guardListeners, showValue, warnOnce, type EventNames } from "@tutti/stdx";
+import { checkOptions, guardListeners, showValue, type EventNames } from "@tutti/stdx";
 import { EventEmitter } from "eventemitter3";
 import { inMicrotask } from "../../client/calls/real-timers.ts";
 import type { DataCodec } from "../../client/session/codecs.ts";
 import { warnOfSession } from "../../client/session/session-warnings.ts";
 import type { CallOptions, EventSource, Session } from "../../client/session/session.ts";
-import { CoordError } from "../../coord-error.ts";
+import { CoordError, invalidOptions } from "../../coord-error.ts";
 import { childPath } from "../../core/tree/zookeeper-path.ts";
 import { checkSession, waitWithin } from "../shared/recipe-options.ts";
 import { createSharedValue, type SharedValue } from "./shared-value.ts";
 import { warnWhenStopped } from "../shared/stop-warning.ts";
 import { checked } from "../../client/session/call-options.ts";
+import { RecipeEnd } from "../shared/recipe-end.ts";
 import { checkCodec } from "../../client/session/check-codec.ts";
 
 /** Encoding and default value of one setting. */
@@ -43,7 +44,7 @@ const eventNames: EventNames<SettingsEvents<unknown>> = {
 export interface Settings<Values> extends AsyncDisposable {
   /** Subscribes to events with `on`, `once` and `off`. */
   readonly events: EventSource<SettingsEvents<Values>>;
-  /** The latest known values. */
+  /** The latest known values. If an error has stopped the updates, reading them throws it. */
   readonly values: Readonly<Values>;
   /**
    * Changes a setting for all clients. `values` changes when the server reports it. Fails if the value is not valid.
@@ -79,13 +80,11 @@ function withInvalid<Value>(codec: DataCodec<Value>): DataCodec<Decoded<Value>> 
 }
 
 function checkSetting(name: string, setting: Partial<Setting<unknown>> | undefined): void {
-  if (typeof setting?.codec?.decode === "function")
-    checkOptions(`openSettings: the setting ${name}`, setting, { codec: true, default: true });
-  else
-    warnOnce(
-      "TUTTI_LIKELY_MISTAKE",
+  if (typeof setting?.codec?.decode !== "function")
+    throw invalidOptions(
       `openSettings: the setting ${name} must be { codec, default }, with a codec such as text or json()`,
     );
+  checkOptions(`openSettings: the setting ${name}`, setting, { codec: true, default: true });
 }
 
 /**
@@ -135,11 +134,12 @@ class SharedSettings<Values extends object> implements Settings<Values> {
     new EventEmitter<SettingsEvents<Values>>(),
     eventNames,
   );
-  readonly values: Values;
   readonly ready: Promise<unknown>;
   readonly stopped: Promise<CoordError | undefined>;
   readonly #session: Session;
   readonly #path: string;
+  readonly #values: Values;
+  readonly #end: RecipeEnd;
   readonly #schema: SettingsSchema<Values>;
   readonly #stop = new AbortController();
 
@@ -147,9 +147,10 @@ class SharedSettings<Values extends object> implements Settings<Values> {
     this.#session = session;
     this.#path = path;
     this.#schema = schema;
+    this.#end = new RecipeEnd(`the set of settings ${path}`);
     const names = Object.keys(schema) as (keyof Values & string)[];
     for (const name of names) checkSetting(name, schema[name]);
-    this.values = Object.fromEntries(names.map((name) => [name, schema[name].default])) as Values;
+    this.#values = Object.fromEntries(names.map((name) => [name, schema[name].default])) as Values;
     const waits = names.map((name) => {
       const { promise, resolve, reject } = Promise.withResolvers<void>();
       const ended = this.#follow(name, resolve);
@@ -163,19 +164,27 @@ class SharedSettings<Values extends object> implements Settings<Values> {
       () => undefined,
       (thrown: unknown) => {
         this.#stop.abort();
-        return CoordError.from(thrown, "closed");
+        const error = this.#end.record(CoordError.from(thrown, "closed"));
+        // The program may have kept the object.
+        if (this.#end.hasFailed)
+          for (const name of names) Object.defineProperty(this.#values, name, { get: () => this.values });
+        return error;
       },
     );
     warnWhenStopped(session, `the watch of the settings ${path}`, this);
   }
 
+  get values(): Values {
+    this.#end.check();
+    return this.#values;
+  }
+
   async set<Name extends keyof Values & string>(name: Name, value: Values[Name], options?: CallOptions): Promise<void> {
-    if (!Object.hasOwn(this.values, name)) {
-      const names = Object.keys(this.values).join(", ");
+    if (!Object.hasOwn(this.#values, name)) {
+      const names = Object.keys(this.#values).join(", ");
       throw new CoordError("invalid-options", `the name of a setting must be one of ${names}, got ${showValue(name)}`);
     }
-    for (const method of ["encode", "decode"] as const)
-      checkCodec(childPath(this.#path, name), this.#schema[name].codec, method);
+    checkCodec(childPath(this.#path, name), this.#schema[name].codec, "encode");
     await this.#shared(name).set({ kind: "good", value }, checked("settings.set", options));
   }
 
@@ -196,6 +205,7 @@ class SharedSettings<Values extends object> implements Settings<Values> {
     const path = childPath(this.#path, name);
     let isFirst = true;
     for await (const decoded of this.#shared(name).values({ signal: this.#stop.signal })) {
+      if (this.#end.hasFailed) return;
       if (decoded?.kind === "bad") {
         const { error } = decoded;
         inMicrotask(() => {
@@ -203,19 +213,17 @@ class SharedSettings<Values extends object> implements Settings<Values> {
           if (!this.events.emit("invalid", { name, error }))
             warnOfSession(
               this.#session,
-              "TUTTI_STALE_DATA",
+              "TUTTI_OPERATION",
               `the stored value of ${path} is invalid, so the last valid value or the default applies: ${error.message}`,
             );
         });
       } else {
         if (decoded !== undefined && decoded.value === undefined && this.#schema[name].default !== undefined)
-          warnOfSession(
-            this.#session,
-            "TUTTI_LIKELY_MISTAKE",
+          throw invalidOptions(
             `the codec of ${path} has returned undefined; the function given to json must return the value`,
           );
-        this.values[name] = decoded === undefined ? this.#schema[name].default : decoded.value;
-        if (!isFirst) inMicrotask(() => this.events.emit("change", { name }));
+        this.#values[name] = decoded === undefined ? this.#schema[name].default : decoded.value;
+        if (!isFirst) inMicrotask(() => this.#end.hasFailed || this.events.emit("change", { name }));
       }
       isFirst = false;
       onFirst();

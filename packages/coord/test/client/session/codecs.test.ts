@@ -1,4 +1,3 @@
-import { collectWarnings } from "@tutti/testkit";
 import { expect, test } from "vitest";
 import { json, text } from "../../../src/index.ts";
 
@@ -13,11 +12,8 @@ test.each([
   );
 });
 
-test.each([
-  [undefined, 1],
-  [null, 1],
-  [1, 0],
-  ["", 0],
-])("text encodes %j with %i warnings", async (value, count) => {
-  expect(await collectWarnings(() => text.encode(value as string))).toHaveLength(count);
+test("text rejects values that it would store as a meaningless string", () => {
+  for (const value of [undefined, null, {}])
+    expect(() => text.encode(value as string)).toThrow(/invalid-options.*json\(\)/);
+  expect(text.decode(text.encode(1 as never))).toBe("1");
 });

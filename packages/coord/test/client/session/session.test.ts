@@ -194,7 +194,7 @@ test("a session continues at another server, keeps its nodes, and its watches re
 test("a session expires if its server stays away, and its calls fail", async () => {
   const server = await startServer();
   const clock = new HurriedClock();
-  const session = await connectWithClock(server.connectString, {}, clock);
+  const session = await connectWithClock(server.connectString, { renew: false }, clock);
   await server.close();
   const pending = codeOf(session.get("/"));
   await clock.advanceTo(session, "expired");

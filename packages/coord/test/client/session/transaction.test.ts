@@ -1,9 +1,11 @@
-import { collectWarnings } from "@tutti/testkit";
+import { createPrng } from "@tutti/stdx";
 import { expect, test } from "vitest";
 import type { Transaction } from "../../../src/index.ts";
-import { World } from "../../recipes/world.ts";
+import { codeOf, World } from "../../recipes/world.ts";
 
-const statements: Readonly<Record<string, (transaction: Transaction<readonly unknown[]>) => unknown>> = {
+type AnyTransaction = Transaction<readonly unknown[]>;
+
+const statements: Readonly<Record<string, (transaction: AnyTransaction) => unknown>> = {
   create: (transaction) => transaction.create("/b").create("/c"),
   set: (transaction) => transaction.set("/missing", ""),
   delete: (transaction) => transaction.delete("/a"),
@@ -11,24 +13,47 @@ const statements: Readonly<Record<string, (transaction: Transaction<readonly unk
   guard: (transaction) => transaction.guard({ path: "/missing" }),
 };
 
-test.each(Object.entries(statements))("%s as a statement has no effect, and the commit warns", async (name, run) => {
+test.each(Object.entries(statements))("%s as a statement makes each later commit fail", async (name, run) => {
   const session = await (await World.open()).session();
   const transaction = session.transaction().create("/a");
   run(transaction);
-  expect(await collectWarnings(() => transaction.commit())).toEqual([expect.stringContaining(`a call of ${name},`)]);
-  expect(await session.children("/")).toEqual(["a"]);
+  for (const committed of [transaction, transaction, transaction.create("/d").create("/e")])
+    await expect(committed.commit()).rejects.toThrow(new RegExp(`invalid-options.*a call of ${name},`));
+  expect(await session.children("/")).toEqual([]);
 });
 
-test("a shared start is silent once a continuation has been committed", async () => {
+test("transactions share a start if they are committed in the order of their creation", async () => {
   const session = await (await World.open()).session();
   const start = session.transaction().guard({ path: "/" });
-  const warnings = await collectWarnings(async () => {
-    start.guard();
-    await start.commit();
-    await start.create("/a").create("/b").commit();
-    const later = start.delete("/a");
-    await start.commit();
-    await later.commit();
-  });
-  expect([warnings, await session.children("/")]).toEqual([[], ["b"]]);
+  start.guard();
+  await start.commit();
+  const [first, second] = [start.create("/a").create("/b"), start.delete("/a")];
+  await Promise.all([first.commit(), second.commit()]);
+  await start.commit();
+  expect(await session.children("/")).toEqual(["b"]);
+});
+
+test("a chain with an invalid argument, or whose commit has failed, leaves its start usable", async () => {
+  const session = await (await World.open()).session();
+  const start = session.transaction().guard({ path: "/" });
+  expect(() => start.create("/a").set("no path", "")).toThrow(/invalid-path/);
+  expect(await codeOf(start.delete("/missing").commit())).toBe("no-node");
+  await start.create("/b").commit();
+  expect(await session.children("/")).toEqual(["b"]);
+});
+
+test("any mix of statements and assignments commits all its steps, or none", async () => {
+  const session = await (await World.open()).session();
+  const chance = createPrng(1);
+  for (let round = 0; round < 40; round += 1) {
+    const { path } = await session.create(`/${round}`);
+    const isAssigned = Array.from({ length: 1 + chance.nextBelow(4) }, () => chance.nextUnit() < 0.7);
+    let transaction: AnyTransaction = session.transaction();
+    for (const [index, assigns] of isAssigned.entries()) {
+      const next = transaction.create(`${path}/${index}`);
+      if (assigns) transaction = next;
+    }
+    const outcome = [await codeOf(transaction.commit()), (await session.children(path)).length];
+    expect(outcome).toEqual(isAssigned.every(Boolean) ? ["ok", isAssigned.length] : ["invalid-options", 0]);
+  }
 });

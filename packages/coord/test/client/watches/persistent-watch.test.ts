@@ -32,6 +32,7 @@ test.each([
 
 test("a watch reports the end of its session with a remedy", async () => {
   const { session, link, stateOf } = await openScriptedWorld();
+  await session.create("/own", "", { mode: "ephemeral" });
   const changes = collect(session.watch("/a"));
   expect(await stateOf(changes)).toBe("pending");
   link.reconnect("expiring");

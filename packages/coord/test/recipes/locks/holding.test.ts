@@ -161,17 +161,4 @@ describe("lists of instances and members", () => {
     });
     expect(warnings).toEqual(["/s/web has nodes that this session may not read; they are left out"]);
   });
-
-  test("report the end of their session", async () => {
-    const world = await World.open();
-    const registration = await registerService(await world.session(), "/s", instance("a"));
-    atEnd(() => registration.close());
-    const { session, timeOut } = await world.link();
-    const services = await discoverService(session, "/s", "web");
-    const group = await joinGroup(session, "/g", { id: "ann" });
-    await timeOut();
-    for (const { stopped } of [services, group]) expect((await stopped)?.code).toBe("session-expired");
-    expect(() => services.pick()).toThrow(/session-expired.*renew: true/);
-    expect((await collectWarnings(() => group.members())).join()).toContain("out of date");
-  });
 });

@@ -203,11 +203,12 @@ test("a reentrant lock is released with its last lease", async () => {
   expect(await session.children("/l")).toHaveLength(0);
 });
 
-test("tryAcquire of a reentrant lock shares it with a short hold that began just before", async () => {
+test("tryAcquire of a reentrant lock shares it with a short acquire that began just before", async () => {
   const session = await (await World.open()).session();
   await session.ensurePath("/l");
   const lock = createReentrantLock(createLock(session, "/l"));
-  const [token, lease] = await Promise.all([lock.hold(async ({ fencingToken }) => fencingToken), lock.tryAcquire()]);
+  const short = lock.acquire().then((first) => first.release().then(() => first.fencingToken));
+  const [token, lease] = await Promise.all([short, lock.tryAcquire()]);
   expect(lease?.fencingToken).toBe(token);
   await lease?.release();
   expect(await session.children("/l")).toEqual([]);

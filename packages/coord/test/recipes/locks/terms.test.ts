@@ -42,7 +42,7 @@ describe("an election", () => {
   });
 
   test("reports the end of its session to the leader, to waiters and to observers", async () => {
-    const { session, link, settle } = await openScriptedWorld();
+    const { session, link, settle } = await openScriptedWorld({ renew: false });
     const election = recipes.createElection(session, "/e");
     await election.campaign();
     const calls = [election.run(stall, { signal: new AbortController().signal }), collect(election.observe())].map(

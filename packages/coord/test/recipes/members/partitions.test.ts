@@ -92,3 +92,20 @@ test("members warn if their lists have different names, but not if only the orde
   expect(await warningsOf("bob", ["b", "a"])).toEqual([]);
   expect(await warningsOf("cy", ["a", "c"])).toEqual([expect.stringContaining("/shards list different partitions")]);
 });
+
+test.each(["move", "release", "close"])(
+  "the signal of a lease aborts before the %s frees its partition",
+  async (end) => {
+    const world = await World.open();
+    const session = await world.session();
+    const partitions = ["a", "b"];
+    const ann = await joinPartitions(session, "/shards", { id: "ann", partitions });
+    await expect.poll(() => ann.owned().size, { interval: 2 }).toBe(2);
+    const lease = ann.owned().get("b")!;
+    const { promise: atAbort, resolve } = Promise.withResolvers<unknown>();
+    lease.signal.addEventListener("abort", () => resolve(session.exists(lease.path)));
+    if (end === "move") await joinPartitions(await world.session(), "/shards", { id: "bob", partitions });
+    else await (end === "close" ? ann.close() : lease.release());
+    expect([await atAbort, lease.signal.reason]).toMatchObject([{ czxid: lease.fencingToken }, { code: "lease-lost" }]);
+  },
+);

@@ -1,5 +1,5 @@
 import { collectWarnings } from "@tutti/testkit";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import type { Session } from "../../../src/index.ts";
 import { type Schedule, type ScheduleOptions, startSchedule, type Tick } from "../../../src/recipes/index.ts";
 import { aborted, atEnd, World } from "../world.ts";
@@ -137,3 +137,12 @@ test.each(["skip", "repeat"] as const)(
     expect(warnings).toEqual([]);
   },
 );
+
+test("each failure of a task is reported, also with the same message", async () => {
+  const session = await (await World.open()).session();
+  const warn = vi.spyOn(process, "emitWarning").mockReturnValue();
+  const run = (): Promise<never> => Promise.reject(new Error("the database is down"));
+  await using _ = startSchedule(session, "/export", { intervalMs: 1, run });
+  const countReports = (): number => warn.mock.calls.filter(([text]) => String(text).includes("is down")).length;
+  await expect.poll(countReports, { interval: 2 }).toBeGreaterThan(2);
+});

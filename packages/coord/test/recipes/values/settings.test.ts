@@ -44,7 +44,7 @@ test("settings are typed, checked and updated, and invalid values are ignored", 
 
 test("settings are updated after a reconnect, and report the end of their session", async () => {
   const world = await World.open();
-  const { session, proxy } = await world.link();
+  const { session, proxy } = await world.link({ renew: false });
   const other = await world.session();
   const settings = await openSettings(session, "/settings", schema);
   const changed = next(settings, "change");

@@ -14,22 +14,18 @@ import { shorten } from "../shorten.ts";
 import type { SingleCode, WarningCode } from "./warning-code.ts";
 
 /**
- * The missing codes report background work, cleanups after commits, the recipes and directories of `coord`, the state
+ * The missing codes report background work, cleanups after commits, the state
  * of replicas, consumers of topics, and calls of executors.
  */
 const failableCodes: readonly SingleCode[] = warningCodes.filter(
   (code) =>
     code !== "TUTTI_OPERATION" &&
-    code !== "TUTTI_LONG_WAIT" &&
-    code !== "TUTTI_SKIPPED_WRITE" &&
     code !== "TUTTI_SKIPPED_RECORDS" &&
     code !== "TUTTI_UNCLEAR_COMMIT" &&
-    code !== "TUTTI_SHARED_MOUNT" &&
     code !== "TUTTI_DIFFERENT_STATE" &&
     code !== "TUTTI_STATE_VIEW" &&
     code !== "TUTTI_DAMAGED_FILE" &&
     code !== "TUTTI_CLOCK_AHEAD" &&
-    code !== "TUTTI_STOPPED_RECIPE" &&
     code !== "TUTTI_DIFFERENT_VERSION" &&
     code !== "TUTTI_COPIED_BUFFER" &&
     code !== "TUTTI_COPIED_MODULE_DATA",

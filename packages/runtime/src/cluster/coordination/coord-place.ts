@@ -50,7 +50,8 @@ export async function openCoord(options: CoordOptions, signal: AbortSignal): Pro
   const { hosts, root } = splitConnectString(options.coord);
   const { connect } = await loadCoord();
   const { sessionTimeoutMs = 10_000, coordOptions } = options;
-  const session = await connect(hosts, { ...coordOptions, sessionTimeoutMs, signal });
+  // A member ends all that belongs to an expired session, and then opens the next one itself.
+  const session = await connect(hosts, { ...coordOptions, sessionTimeoutMs, signal, renew: false });
   try {
     const folders = {
       masters: `${root}/masters`,
