@@ -8,22 +8,19 @@
 export class BuilderStep {
   /** undefined for the first step. */
   #previous: BuilderStep | undefined;
-  /** The method that created this step. */
-  #method = "";
   /** Position among the continuations of the previous step. */
   #index = 0;
   #continuationCount = 0;
-  /** The continuations that have not been used, the oldest first. */
-  #unused: Set<BuilderStep> | undefined;
+  /** The methods of the continuations that have not been used, by their positions, the oldest first. */
+  #unused: Map<number, string> | undefined;
 
   /** Returns the step of the object that `method` returns. */
   continueWith(method: string): BuilderStep {
     const next = new BuilderStep();
     next.#previous = this;
-    next.#method = method;
     next.#index = this.#continuationCount;
     this.#continuationCount += 1;
-    (this.#unused ??= new Set()).add(next);
+    (this.#unused ??= new Map()).set(next.#index, method);
     return next;
   }
 
@@ -31,20 +28,20 @@ export class BuilderStep {
   beginRun(onDropped: (method: string) => void): void {
     this.markUsed();
     let dropped = this.#findUnusedBefore(Infinity);
-    for (let step: BuilderStep = this; step.#previous !== undefined; step = step.#previous)
-      dropped = step.#previous.#findUnusedBefore(step.#index) ?? dropped;
+    for (let index = this.#index, step = this.#previous; step !== undefined; index = step.#index, step = step.#previous)
+      dropped = step.#findUnusedBefore(index) ?? dropped;
     if (dropped !== undefined) onDropped(dropped);
   }
 
   /** Call it if a method of the object throws. The program then knows that this chain does not run. */
   markUsed(): void {
-    for (let step: BuilderStep = this; step.#previous !== undefined; step = step.#previous)
-      step.#previous.#unused?.delete(step);
+    for (let index = this.#index, step = this.#previous; step !== undefined; index = step.#index, step = step.#previous)
+      step.#unused?.delete(index);
   }
 
   /** Returns the method of the oldest unused continuation, if it comes before `index`. */
   #findUnusedBefore(index: number): string | undefined {
-    const oldest = this.#unused?.values().next().value;
-    return oldest !== undefined && oldest.#index < index ? oldest.#method : undefined;
+    const oldest = this.#unused?.entries().next().value;
+    return oldest !== undefined && oldest[0] < index ? oldest[1] : undefined;
   }
 }

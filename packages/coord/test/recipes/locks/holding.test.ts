@@ -11,7 +11,7 @@ import {
   registerService,
 } from "../../../src/recipes/index.ts";
 import { startTestServer } from "../../../src/testing/index.ts";
-import { aborted, atEnd, codeOf, World } from "../world.ts";
+import { aborted, codeOf, World } from "../world.ts";
 
 const often = { interval: 2 };
 
