@@ -36,6 +36,7 @@ export type { Durations } from "./calls/call-times.ts";
 export { exportOf, type ExportedFunction } from "./shipping/closure/modules/export-of.ts";
 export { registerClass } from "./shipping/register-class.ts";
 export type { ClassCodec } from "./codec/registered-classes.ts";
+export { nativeMemoryBytes } from "./threads/native-memory.ts";
 export { perThread } from "./shipping/state/per-thread.ts";
 export type { ProjectOptions } from "./shipping/project/project-options.ts";
 export type { Logger } from "./logger.ts";
@@ -79,8 +80,6 @@ export type { Refusal, RefusalReason } from "./runtime-error.ts";
 // For our other packages. Each has the tag `@internal`, which keeps it out of the API reference.
 export { runCallback, runNative, runNativeSync, type NativeCall } from "./threads/native-calls.ts";
 export { threadPoolSize } from "./threads/thread-pool-size.ts";
-export { nativeMemoryBytes } from "./threads/native-memory.ts";
-export { processMemoryBytes } from "./threads/process-memory.ts";
 export { urlBeside } from "./jobs/module-file.ts";
 export {
   declareReading,
@@ -96,7 +95,6 @@ export { gainedPrototypeNote } from "./jobs/task-notes.ts";
 export { returnsArrayLiteral } from "./shipping/closure/syntax/returns-array-literal.ts";
 export { decodeRows, encodeRows, encodeRowsExactly, markPlainTuples } from "./codec/rows-codec.ts";
 export { copyRows } from "./codec/row-copier.ts";
-export { warnOfDroppedClasses } from "./codec/serialized-values.ts";
 export { packClasses, unpackClasses, type Packed } from "./codec/pack-classes.ts";
 export { packValue, restoreKinds, type DroppedKinds, type PackedValue } from "./codec/pack-value.ts";
 export { cloneValue, copyValue } from "./codec/copy-value.ts";

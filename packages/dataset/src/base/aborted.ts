@@ -38,6 +38,7 @@ export async function reportingAbort<T>(work: () => Promise<T>, signal: AbortSig
 /**
  * Rejects as soon as the signal is aborted. Only for work without side effects, because the work may continue in the
  * background.
+ * @internal
  */
 export async function untilAborted<T>(work: () => Promise<T>, signal: AbortSignal | undefined): Promise<T> {
   throwIfAborted(signal);

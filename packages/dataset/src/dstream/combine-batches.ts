@@ -19,9 +19,6 @@ export interface WindowCall {
   readonly merge?: Merge;
 }
 
-/** Released programs run with these methods although their times do not fit the parent's slide. */
-const lenientMethods: readonly string[] = ["window", "reduceByKeyAndWindow"];
-
 export function windowOf(graph: StreamGraph, parent: StreamNode, call: WindowCall): StreamNode {
   const shape = shapeOf(graph, parent, call);
   graph.keep(parent, shape);
@@ -55,9 +52,7 @@ function shapeOf(graph: StreamGraph, parent: StreamNode, { name, lengthMs, slide
   if (shape.length % parent.slide === 0 && shape.slide % parent.slide === 0) return shape;
   const rule = `${name}: the length and the slide must be multiples of the stream's slide (${parent.slide * everyMs} ms)`;
   const got = `got ${lengthMs} ms and ${shape.slide * everyMs} ms`;
-  if (!lenientMethods.includes(name)) throw new DatasetError("invalid-argument", `${rule}, ${got}`);
-  graph.warn("TUTTI_UNLIKE_SPARK", `${rule} in Spark, ${got}; here the windows differ in their number of slides`);
-  return shape;
+  throw new DatasetError("invalid-argument", `${rule}, ${got}`);
 }
 
 /** The pairs are collected in each slide, so no lineage grows, and a lost worker loses nothing. */

@@ -207,7 +207,10 @@ export function isSameType(a: DataType, b: DataType): boolean {
   );
 }
 
-/** Formats a type for messages. */
+/**
+ * Formats a type for messages.
+ * @internal
+ */
 export function typeText(type: DataType): string {
   switch (type.kind) {
     case "decimal":

@@ -122,8 +122,6 @@ export interface LinkedText<Input = PlanNode> {
   /** The frames, views, tables and files that the text reads, and then those of its functions. */
   readonly inputs: readonly Input[];
   readonly names?: SessionNames | undefined;
-  /** The error for a `${…}` that stayed in the text. A command that writes these rows throws it. */
-  readonly undefinedVariable?: Error | undefined;
 }
 
 /**

@@ -3,7 +3,7 @@ import { DatasetError } from "../base/dataset-error.ts";
 import type { QueryScope } from "../base/queries/query-scope.ts";
 import type { FrameSession } from "../frame/session/frame-session.ts";
 import type { CommandCall, CommandRunner } from "../frame/sql/session/command-runner.ts";
-import { analyzeDefined, databaseFunctions } from "../frame/sql/session/link-text.ts";
+import { databaseFunctions } from "../frame/sql/session/link-text.ts";
 import { firstRows, noResult } from "../frame/sql/session/results.ts";
 import { readOnlyError } from "../frame/sql/spark-sql-statements.ts";
 import type { ParsedText } from "../frame/sql/spark-sql-text.ts";
@@ -134,7 +134,7 @@ async function runOnSpark(
     views,
     query: { scope },
   } = call;
-  for (const { plan } of views) await analyzeDefined(session, plan, scope);
+  for (const { plan } of views) await session.analyze(plan, scope);
   const queries =
     command.kind === "insert"
       ? command.inserts
@@ -154,7 +154,7 @@ async function runOnSpark(
     // The cluster gets these queries as plans.
     for (const { head, query } of queries) {
       const plan: PlanNode = { kind: "sparkSql", ...linked, query };
-      await analyzeDefined(session, plan, scope);
+      await session.analyze(plan, scope);
       const { parts, holes } = textBetween(sent, head);
       await send(
         {

@@ -30,6 +30,7 @@ function warnOfNull(): string {
 /**
  * Converts a value of a row to JSON, with all digits of bigints and with bytes in base64. `special` spells NaN and the
  * infinities.
+ * @internal
  */
 export function jsonTextWith(value: unknown, special: (number: number) => string): string {
   return encode(value, { special, negativeZero: "0" });

@@ -10,7 +10,6 @@ import { entryName } from "../files/location.ts";
 import { checkWrittenColumns } from "../frame/io/frame-writer-handle.ts";
 import type { TableTarget } from "../frame/session/frame-engine.ts";
 import { warnOfLostPartitions } from "../frame/tables/lost-partitions.ts";
-import { analyzeDefined } from "../frame/sql/session/link-text.ts";
 import { resolvedInputsOf } from "../frame/sql/session/resolution.ts";
 import { checkSetting, settingOf, type Settings } from "../frame/sql/session/settings.ts";
 import { deltaPathOf, planOfFiles } from "../frame/sql/spark-sql-inputs.ts";
@@ -65,7 +64,7 @@ export async function runCreateTable(job: TextJob, command: CommandOf<"createTab
   await createTable(
     job,
     creation,
-    command.as && { plan: await analyzeDefined(session, planInJob(job, command.as.query), job.query.scope) },
+    command.as && { plan: await session.analyze(planInJob(job, command.as.query), job.query.scope) },
   );
 }
 

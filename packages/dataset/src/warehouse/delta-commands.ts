@@ -1,5 +1,4 @@
 import { createColumn } from "../frame/columns/column-handle.ts";
-import { analyzeDefined } from "../frame/sql/session/link-text.ts";
 import { resultOf } from "../frame/sql/session/results.ts";
 import { settingOf } from "../frame/sql/session/settings.ts";
 import { deltaPathOf } from "../frame/sql/spark-sql-inputs.ts";
@@ -29,7 +28,7 @@ export async function runDeltaCommand(job: TextJob, command: DeltaCommand): Prom
   const { key, table } = await findTarget(job, command.name);
   if (!isDelta(table)) throw needsDelta(command.kind.toUpperCase(), key);
   if (command.kind === "restore") return await restore(job, { key, table }, command.asOf);
-  for (const input of linked.inputs) await analyzeDefined(session, input, job.query.scope);
+  for (const input of linked.inputs) await session.analyze(input, job.query.scope);
   const mergeSchema =
     command.kind === "merge" &&
     (command.mergesSchema || settingOf(settings, "spark.databricks.delta.schema.autoMerge.enabled") === "true");

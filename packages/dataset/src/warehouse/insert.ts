@@ -9,7 +9,6 @@ import { findFiles } from "../files/find-files.ts";
 import { entryName, locate } from "../files/location.ts";
 import type { OutputPart } from "../files/commits/output-committer.ts";
 import { partName, writeDirectory } from "../files/output-directory.ts";
-import { analyzeDefined } from "../frame/sql/session/link-text.ts";
 import { resolvedInputsOf, type ResolvedInputs } from "../frame/sql/session/resolution.ts";
 import { checkSetting, settingOf } from "../frame/sql/session/settings.ts";
 import type {
@@ -67,7 +66,7 @@ async function planInsert(
   const assignment = assignmentOf(job, target, { names: insert.columns, staticValues });
   const query = withStringsKept(withDefaults(insert.query, assignment), assignment);
   const source = planInJob(job, query);
-  const plan = assignColumns(await analyzeDefined(job.session, source, job.query.scope), assignment);
+  const plan = assignColumns(await job.session.analyze(source, job.query.scope), assignment);
   const inputs = resolvedInputsOf(source);
   if (insert.isOverwrite && !isLast) checkSharedInput(job, { ...target, staticValues }, inputs);
   return () => insertRows(job, { plan, inputs }, { ...insert, ...target, staticValues });
@@ -162,7 +161,7 @@ async function planDirectory(job: TextJob, insert: DirectoryInsert & WrittenQuer
     async (catalog) => checkNoTablesBelow(warehouse, catalog, { directories: [directory] }),
     job.query.scope,
   );
-  const rows = await analyzeDefined(session, planInJob(job, insert.query), query.scope);
+  const rows = await session.analyze(planInJob(job, insert.query), query.scope);
   const { plan: written, ...form } = writingOf(
     rows,
     { format: insert.format, properties: {}, partitionBy: [], isExport: true },

@@ -91,6 +91,7 @@ describe("aliases", () => {
       { id: 1, name: "Ann", boss: null },
       { id: null, name: null, boss: null },
     ]);
+    expect(await joined.filter("id = 1").select("b.*").collect()).toEqual([{ id: 1, name: "Ann", boss: null }]);
     const three = joined.join(people.alias("c").limit(0), "id", "full").orderBy("id");
     expect(await three.select("id", "a.id", "b.id", "c.id").offset(1).collect()).toEqual([
       { id: 2, "a.id": 2, "b.id": null, "c.id": null },

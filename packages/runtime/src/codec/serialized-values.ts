@@ -82,7 +82,6 @@ export function checkTravels(root: unknown, rules: TravelRules, place?: ValuePla
 /**
  * Warns of the instances in a value that is copied without {@link checkTravels}. They are not rejected, because a
  * program that reads only their fields is correct. `place` names the value.
- * @internal
  */
 export function warnOfDroppedClasses(root: unknown, place: string, instances?: ValueInstances): void {
   const dropped = new Set<string>();

@@ -19,7 +19,6 @@ export function nativeMemoryData(bytes: number | undefined): Readonly<Record<str
 /**
  * Returns how much memory native libraries may use on this thread. On the main thread that is all that Node.js leaves,
  * and on a task thread its share. The limit of a cluster's worker counts as the memory of its process.
- * @internal
  */
 export function nativeMemoryBytes(): number {
   if (isMainThread) return processMemoryBytes() - nodeBytes;

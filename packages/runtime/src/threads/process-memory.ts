@@ -12,10 +12,7 @@ export interface MemoryFacts {
   readonly readText: (path: string) => string | undefined;
 }
 
-/**
- * Returns how much memory this process may use: that of the machine, or less in a container.
- * @internal
- */
+/** Returns how much memory this process may use: that of the machine, or less in a container. */
 export function processMemoryBytes(): number {
   return memoryBytesOf({
     machineBytes: totalmem(),

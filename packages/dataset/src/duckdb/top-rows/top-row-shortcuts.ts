@@ -59,7 +59,7 @@ function isLargeLeaf(node: ResolvedPlan, { isLarge, cacheOf, isTopOnly = false }
 
 /**
  * Returns a plan whose sorts with a limit first choose their rows, or the same object. It computes no columns of later
- * rows, so their values cannot fail. Released programs rely on that.
+ * rows, so their values cannot fail.
  */
 export function withTopRowsOnly(plan: ResolvedPlan, connection: EngineConnection): Promise<ResolvedPlan> {
   const isLarge = ({ format }: ScanNode): boolean => format === "parquet";

@@ -37,7 +37,7 @@ export async function findAwsSettings(profile: string | undefined): Promise<AwsS
   const env = readEnvironment();
   const stored = await readProfile(profile ?? env["AWS_PROFILE"] ?? "default");
   const { AWS_PROFILE: named, AWS_DEFAULT_PROFILE: legacy = "default" } = env;
-  // Following it would move released programs to another account.
+  // The AWS SDK for JavaScript ignores it, and following it could choose another account than the SDK does.
   if ((profile ?? named) === undefined && legacy !== "default")
     warnOnce("TUTTI_OPERATION", `AWS_DEFAULT_PROFILE is ignored; to use the profile ${legacy}, set AWS_PROFILE`);
   if (profile !== undefined && stored.size === 0) {

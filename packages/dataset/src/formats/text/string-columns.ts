@@ -1,5 +1,5 @@
 // The rule for columns that inference leaves as strings, although most of their values are numbers or dates.
-import { raiseWarning, type WarningSink } from "@tutti/stdx";
+import { raiseWarning } from "@tutti/stdx";
 import { hideSecrets } from "../../base/hide-secrets.ts";
 import type { TextFormat } from "../../plan/codecs/text-format.ts";
 import { typedColumn, type ScanNode } from "../../plan/plan-node.ts";
@@ -28,15 +28,6 @@ export interface StringWarning {
   readonly what: string;
   /** True if one row causes it in several columns, so that it is raised only for the first of them. */
   readonly isShared?: boolean;
-  /** True if it needs a code that programs for 0.1.4 cannot fail on, because they read the column without a warning. */
-  readonly isAmbiguous?: boolean;
-  /**
-   * True if the column has the name of an id. Programs for 0.1.5 read it without a warning, so it needs a code that
-   * they cannot fail on.
-   */
-  readonly isNamedAsId?: boolean;
-  /** True if most values have three or more groups after points. Ids look so too, so it has a code of its own. */
-  readonly hasManyGroups?: boolean;
   /** The values for which the advice still has to find the cause and the remedy. undefined: `what` has them. */
   readonly suspect?: { readonly kind: "number" | "date"; readonly texts: readonly string[] };
   /** True if it is raised for a query that casts the strings as they are, and for no other. */
@@ -87,31 +78,25 @@ export function findStringWarnings(columns: readonly StringColumn[], reading: Re
     if (kind === undefined || (kind === "number" && !hasNumbers)) return [];
     const what = `is read as a string; so is the whole column, although it has mostly ${kind}s`;
     if (majorityOf(texts, spellingOf) !== kind)
-      return hasIdName(name) ? [] : warning(what, { hasManyGroups: true, suspect: { kind, texts } });
+      return hasIdName(name) ? [] : warning(what, { suspect: { kind, texts } });
     const { spelled = [], others = [] } = Object.groupBy(new Set(texts), (text) =>
       spellingOf(text.trim()) === kind ? "spelled" : "others",
     );
-    const isAmbiguous =
-      spelled.some(hasSpacedSign) &&
-      majorityOf(texts, (text) => (hasSpacedSign(text) ? "text" : spellingOf(text))) !== kind;
     const total = others.find((text) => spellingOf(text.trim()) === "total");
     if (total !== undefined)
       totals.push({
         column,
         name,
         place,
-        isAmbiguous,
         what: `${JSON.stringify(total)} ${what}; if its row has totals, ${totalsRemedy(tables[0])}filter it out, and then cast the column`,
       });
     if (total !== undefined || isIdentifier({ name, spelled, others })) return [];
     units ??= tables[0] && scan.options["header"] !== false ? unitsOf(tables[0]) : undefined;
-    const isNamedAsId = hasIdName(name);
-    if (units?.has(name) === true && !isNamedAsId)
+    if (units?.has(name) === true && !hasIdName(name))
       return warning(`${unitsCause}; ${layoutHint(tables[0]?.layout, "start") ?? unitsRemedy}`, {
-        isAmbiguous,
         isShared: true,
       });
-    return warning(what, { isAmbiguous, isNamedAsId, suspect: { kind, texts } });
+    return warning(what, { suspect: { kind, texts } });
   });
   raiseStringWarnings(totals);
   if (totals.length === 0) for (const table of tables) warnOfTotals(table, reading.format.decimal);
@@ -121,30 +106,17 @@ export function findStringWarnings(columns: readonly StringColumn[], reading: Re
 const unitsCause = "the row below the header looks like units, so columns of numbers are read as strings";
 const unitsRemedy = "if it is part of the header, count it with the option headerRows";
 
-function hasSpacedSign(text: string): boolean {
-  return /^\s*\(?[-+−–] /.test(text);
-}
-
 /** Raises the warnings of one scan. */
-export function raiseStringWarnings(all: readonly StringWarning[], raise: WarningSink = raiseWarning): void {
-  const warn = (what: string, of: readonly StringWarning[]): void => {
-    const ofStrings = of.every(({ isAmbiguous, isNamedAsId }) => isAmbiguous === true || isNamedAsId === true)
-      ? "TUTTI_AMBIGUOUS_INPUT"
-      : "TUTTI_GUESSED_DATA";
-    const code = of.every(({ isAboutCast, isNamedAsId }) => isAboutCast === true || isNamedAsId === true)
-      ? "TUTTI_UNCLEAR_VALUES"
-      : ofStrings;
-    const isGrouped = of.every(({ hasManyGroups }) => hasManyGroups === true);
-    raise({ code: isGrouped ? "TUTTI_GROUPED_DIGITS" : code, message: hideSecrets(what), repeats: true });
-  };
+export function raiseStringWarnings(all: readonly StringWarning[]): void {
+  const warn = (what: string): void =>
+    raiseWarning({ code: "TUTTI_GUESSED_DATA", message: hideSecrets(what), repeats: true });
   const shared = all.find(({ isShared }) => isShared === true);
   const warnings = all.filter((one) => one.isShared !== true || one === shared);
   for (const one of warnings.slice(0, warningsMax))
-    warn(`${one.place}, column ${JSON.stringify(one.name)}: ${one.what}`, [one]);
+    warn(`${one.place}, column ${JSON.stringify(one.name)}: ${one.what}`);
   const more = warnings.slice(warningsMax);
   const names = more.map(({ name }) => JSON.stringify(name)).join(", ");
-  if (more[0] !== undefined)
-    warn(`${more[0].place}, more columns of numbers or dates are read as strings: ${names}`, more);
+  if (more[0] !== undefined) warn(`${more[0].place}, more columns of numbers or dates are read as strings: ${names}`);
 }
 
 /** Returns the positions of the values that decide what most of a column is. */

@@ -1,5 +1,4 @@
 // Decides which columns that inference has left as strings matter to a query.
-import type { ContextWarnings } from "../../base/warnings/context-warnings.ts";
 import { escapeRegExp } from "../../base/escape-reg-exp.ts";
 import { raiseStringWarnings, type StringWarning } from "../../formats/text/string-columns.ts";
 import { isMoment, isNumeric, someType } from "../../plan/data-type.ts";
@@ -25,12 +24,7 @@ const raised = new WeakSet<StringWarning>();
 /** The warnings that wait for a query which reads their column, and does not cast it. */
 export class UsedStrings {
   readonly #ofScans = new WeakMap<ScanNode, readonly StringWarning[]>();
-  readonly #warnings: ContextWarnings;
   #hasAny = false;
-
-  constructor(warnings: ContextWarnings) {
-    this.#warnings = warnings;
-  }
 
   add(scan: ScanNode, warnings: readonly StringWarning[]): void {
     this.#ofScans.set(scan, warnings);
@@ -62,15 +56,8 @@ export class UsedStrings {
       raiseStringWarnings(due);
       raiseStringWarnings(misread);
       for (const one of [...due, ...misread]) raised.add(one);
-      // Released programs check an upload with a count and a logger.
-      if (countsScan(plan)) raiseStringWarnings(ofStrings, (warning) => this.#warnings.log(warning));
     }
   }
-}
-
-function countsScan(plan: ResolvedPlan): boolean {
-  if (plan.kind !== "aggregate" || plan.input.kind !== "scan" || plan.keys.length > 0) return false;
-  return expressionsOf(plan).every((one) => childrenOf(one).length === 0);
 }
 
 function sourcesOf(node: ResolvedPlan): readonly ResolvedPlan[] {

@@ -85,7 +85,7 @@ export function createPlanAnalysis(host: FrameHost, { spools, planner, withRows 
   const sqlParts = new WeakMap<PlanNode, readonly string[]>();
   const pivotValues = new WeakMap<PlanNode, readonly LiteralValue[]>();
   const conditions: ScanConditions = new WeakMap();
-  const strings = new UsedStrings(host.warnings);
+  const strings = new UsedStrings();
   let environment: AnalyzerEnvironment = {
     schemaOf: (node) => schemas.get(node),
     sqlPartsOf: (node) => sqlParts.get(node),

@@ -93,14 +93,6 @@ function parseForSpark(
   }
 }
 
-/** The statements that released programs may run with `${…}` in a string. */
-const keepsUndefinedVariables: ReadonlySet<Statement["kind"]> = new Set([
-  "query",
-  "describe",
-  "explain",
-  "createTempView",
-]);
-
 function planOfStatement(session: FrameSession, text: ParsedText): PlanNode {
   const {
     statement,
@@ -108,13 +100,7 @@ function planOfStatement(session: FrameSession, text: ParsedText): PlanNode {
     gaps: [gap],
   } = text;
   if (gap !== undefined && session.host.isOnSpark !== true) throw gap;
-  if (undefinedVariable !== undefined) {
-    if (!keepsUndefinedVariables.has(statement.kind)) throw undefinedVariable;
-    warnOnce(
-      "TUTTI_PORTABILITY",
-      `${undefinedVariable.plainMessage.replace(/;[^]*/, "")}, so the query keeps it as text; Spark would remove it`,
-    );
-  }
+  if (undefinedVariable !== undefined) throw undefinedVariable;
   switch (statement.kind) {
     case "query":
       return planOfQuery(session, { text, query: statement.query });

@@ -5,13 +5,19 @@ import type { TableFilter } from "./table-filter.ts";
 import type { Pushdown } from "./table-source.ts";
 import { constantRange, mayMeet } from "./value-range.ts";
 
-/** The partitions that a query must read, and that fact for `explain`. */
+/**
+ * The partitions that a query must read, and that fact for `explain`.
+ * @internal
+ */
 export interface KeptPartitions extends Pushdown {
   /** The names of the partitions. */
   readonly kept: readonly string[];
 }
 
-/** Selects the partitions that may have rows for some filters, by names such as `day=2026-03-01/country=AT`. */
+/**
+ * Selects the partitions that may have rows for some filters, by names such as `day=2026-03-01/country=AT`.
+ * @internal
+ */
 export function prunePartitions(
   names: readonly string[],
   columns: Schema,

@@ -11,7 +11,10 @@ const harmlessValues: Readonly<Record<string, RegExp>> = {
   "timestamp.formats": /^$/,
 };
 
-/** The format of a Hive table that is `STORED AS TEXTFILE`. */
+/**
+ * The format of a Hive table that is `STORED AS TEXTFILE`.
+ * @internal
+ */
 export interface HiveTextFormat extends Required<
   Pick<DelimitedFormat, "separator" | "nullValue" | "skipRows" | "isPermissive">
 > {
@@ -19,7 +22,10 @@ export interface HiveTextFormat extends Required<
   readonly innerSeparators: readonly string[];
 }
 
-/** Reads the properties of a table and its SerDe. `reject` returns the error for one that is not supported. */
+/**
+ * Reads the properties of a table and its SerDe. `reject` returns the error for one that is not supported.
+ * @internal
+ */
 export function hiveTextFormat(
   properties: ReadonlyMap<string, string>,
   reject: (what: string) => Error,

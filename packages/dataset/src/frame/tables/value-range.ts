@@ -3,10 +3,16 @@ import { withoutPadding } from "../../plan/padding/trimmed-keys.ts";
 import { timestamp, type Decimal, type Timestamp } from "../../values/values.ts";
 import type { FilterOperator, FilterValue, TableFilter } from "./table-filter.ts";
 
-/** A value in a form that `<` orders as the engine does. */
+/**
+ * A value in a form that `<` orders as the engine does.
+ * @internal
+ */
 export type RangeKey = number | bigint | string;
 
-/** The facts about a column in one file or partition. An undefined bound is unknown. */
+/**
+ * The facts about a column in one file or partition. An undefined bound is unknown.
+ * @internal
+ */
 export interface ValueRange {
   /** The type of the column. */
   readonly type: DataType;
@@ -25,6 +31,7 @@ export interface ValueRange {
 /**
  * Returns false if the ranges of the columns show that no row meets all filters. undefined: nothing is known of a
  * column.
+ * @internal
  */
 export function mayMeet(filters: readonly TableFilter[], rangeOf: (column: string) => ValueRange | undefined): boolean {
   const test = (filter: TableFilter): boolean => {
@@ -54,7 +61,10 @@ function trimmedRange(range: ValueRange): ValueRange {
   return { ...range, min: /^[!-\u00ff]*/.exec(range.min)?.[0] };
 }
 
-/** Returns the range of a partition column. */
+/**
+ * Returns the range of a partition column.
+ * @internal
+ */
 export function constantRange(text: string | null, type: DataType): ValueRange {
   const key = text === null || mayBeRounded(text, type) ? undefined : keyOfText(text, type);
   return { type, min: key, max: key, mayHaveNull: text === null, mayHaveValue: text !== null, isConstant: true };
@@ -90,7 +100,10 @@ function mayCompare(
 /** Some writers store the bounds of decimals as doubles, which keep this many digits. */
 const decimalDigitsMax = 15;
 
-/** Converts a bound. undefined: values of the type are not compared, or the text is not understood. */
+/**
+ * Converts a bound. undefined: values of the type are not compared, or the text is not understood.
+ * @internal
+ */
 export function keyOfText(text: string, type: DataType): RangeKey | undefined {
   switch (type.kind) {
     case "string":
@@ -124,7 +137,10 @@ function keyOfValue(value: FilterValue, type: DataType): RangeKey | undefined {
   return value instanceof Uint8Array ? undefined : keyOfText((value as Decimal).toString(), type);
 }
 
-/** Returns a timestamp in microseconds. Without an offset it is in UTC. undefined: it has another form. */
+/**
+ * Returns a timestamp in microseconds. Without an offset it is in UTC. undefined: it has another form.
+ * @internal
+ */
 export function microsOf(text: string): bigint | undefined {
   const [, date, clock, zone = "Z"] =
     /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d(?:\.\d{1,6})?)(Z|[+-]\d\d(?::\d\d)?)?$/.exec(text) ?? [];

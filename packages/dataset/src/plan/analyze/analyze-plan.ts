@@ -30,7 +30,7 @@ import { lowerDescribe } from "./lower-describe.ts";
 import { lowerGaps } from "./lower-gaps.ts";
 import { lowerUnpivot } from "./lower-unpivot.ts";
 import { indexOfName, type Scope } from "./scope.ts";
-import { withSideKeys, type SideKeyOptions } from "./side-keys.ts";
+import { withSideKeys } from "./side-keys.ts";
 import { keyedInputOfText, retryWithSideKeys, withoutSideKeys, type KeyedInput } from "./use-side-keys.ts";
 
 /** Facts that the analyzer needs in addition to the plan. */
@@ -63,7 +63,7 @@ export type SqlNode = Extract<PlanNode, { kind: "sql" }>;
 export interface PlanAnalysis extends Pick<AnalyzerEnvironment, "castsAsSpark" | "isOutsideUtc"> {
   readonly analyze: (plan: PlanNode) => ResolvedPlan;
   /** Like `analyze`, with the key of each side of joins by name. undefined: the plan has no such join. */
-  readonly withSideKeys: (plan: PlanNode, options?: SideKeyOptions) => ResolvedPlan | undefined;
+  readonly withSideKeys: (plan: PlanNode) => ResolvedPlan | undefined;
   /** Returns the values that become columns. */
   readonly pivotValuesOf: (plan: AggregateNode) => readonly LiteralValue[];
   /** Returns the context of expressions over these columns. */
@@ -126,7 +126,7 @@ function analysisOf(environment: AnalyzerEnvironment, outer: Scope | undefined):
     castsAsSpark,
     isOutsideUtc,
     analyze: (one) => analyzePlan(one, environment, outer),
-    withSideKeys: (one, options) => withSideKeys(one, analysisOf(environment, outer), options),
+    withSideKeys: (one) => withSideKeys(one, analysisOf(environment, outer)),
     pivotValuesOf: (plan) => {
       const values = plan.pivot?.values ?? environment.pivotValuesOf(plan);
       if (values === undefined) throw new SchemaUnknown();

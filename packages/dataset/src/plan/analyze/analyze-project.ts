@@ -91,9 +91,7 @@ function selectWithSideKeys(
   analysis: PlanAnalysis,
 ): ResolvedPlan {
   const expressions = plan.columns.flatMap((one) => (one.kind === "star" ? input.schema.map(columnOf) : [one]));
-  const keyed = expressions.some((one) => holderOf(one) !== undefined)
-    ? analysis.withSideKeys(plan.input, { isForStar: true })
-    : undefined;
+  const keyed = expressions.some((one) => holderOf(one) !== undefined) ? analysis.withSideKeys(plan.input) : undefined;
   if (keyed !== undefined) return select(keyed, expressions, analysis);
   return retryWithSideKeys(plan.input, analysis, (rows) => select(rows, expressions, analysis));
 }

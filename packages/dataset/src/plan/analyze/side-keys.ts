@@ -6,24 +6,13 @@ import type { PlanAnalysis } from "./analyze-plan.ts";
 /** Bounds the recursion, because a plan can be deeper than the stack. */
 const depthMax = 256;
 
-export interface SideKeyOptions {
-  /** True for `alias.*`. After a filter in SQL it has no keys, because released programs rely on its columns there. */
-  readonly isForStar?: boolean;
-  readonly depth?: number;
-}
-
 /**
  * Analyzes a plan whose joins by name also keep the key of each side with an alias, as `alias.key`. Spark has these as
  * hidden columns. undefined: the plan has no such join below operators that pass all columns on.
  */
-export function withSideKeys(
-  node: PlanNode,
-  analysis: PlanAnalysis,
-  { isForStar = false, depth = 0 }: SideKeyOptions = {},
-): ResolvedPlan | undefined {
-  if (depth > depthMax || (isForStar && (node.kind === "sql" || node.kind === "sparkSql"))) return undefined;
-  const below = (input: PlanNode): ResolvedPlan | undefined =>
-    withSideKeys(input, analysis, { isForStar, depth: depth + 1 });
+export function withSideKeys(node: PlanNode, analysis: PlanAnalysis, depth: number = 0): ResolvedPlan | undefined {
+  if (depth > depthMax) return undefined;
+  const below = (input: PlanNode): ResolvedPlan | undefined => withSideKeys(input, analysis, depth + 1);
   switch (node.kind) {
     case "join": {
       const left = below(node.left);

@@ -22,7 +22,7 @@ export interface EntryOptions {
    * `internal`: a part of other functions. `signed`: its first argument is a trusted signature, so no text can call it.
    */
   readonly visibility?: "internal" | "signed";
-  /** True if a user's function of this name comes first, because released programs may define one. */
+  /** True if a user's function of this name comes first, because a stored catalog may have one. */
   readonly yieldsToUser?: true;
   /** When the result can be NULL. Default: if an argument can. */
   readonly nulls?: NullRule;

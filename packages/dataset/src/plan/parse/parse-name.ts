@@ -48,7 +48,10 @@ export function sparkNameText(name: Name): string {
   return name.map((part) => `\`${part.replaceAll("`", "``")}\``).join(".");
 }
 
-/** Writes a string in Spark SQL, in which no variable is substituted. */
+/**
+ * Writes a string in Spark SQL, in which no variable is substituted.
+ * @internal
+ */
 export function sparkStringText(text: string): string {
   return `'${text.replaceAll(/['\\\p{Cc}]|\$(?=\{)/gu, (one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, "0")}`)}'`;
 }

@@ -29,7 +29,10 @@ const simple: Readonly<Record<string, DataType>> = {
 export const castNames: readonly string[] =
   "boolean tinyint smallint int bigint float double decimal date timestamp binary string".split(" ");
 
-/** Reads a type such as `int`, `decimal(10,2)`, `array<string>` or `struct<a:int>`. undefined: it is none. */
+/**
+ * Reads a type such as `int`, `decimal(10,2)`, `array<string>` or `struct<a:int>`. undefined: it is none.
+ * @internal
+ */
 export function parseType(text: string): DataType | undefined {
   const name = text.trim().toLowerCase();
   if (Object.hasOwn(simple, name)) return simple[name];

@@ -51,7 +51,7 @@ export function hasPosition(error: DatasetError): boolean {
 export function undefinedVariable(name: string, position: SqlPosition): DatasetError {
   return errorAt(
     "invalid-argument",
-    `the variable \${${name}} is not defined; define it with SET, or with --hivevar in the shell`,
+    `the variable \${${name}} is not defined; define it with SET, or with --hivevar in the shell; to keep it as text, set spark.sql.variable.substitute to false`,
     position,
   );
 }

@@ -54,7 +54,8 @@ test("an ambiguous name of a zone causes a warning", async () => {
 });
 
 test("a cast that takes separators of thousands for points warns, unless the program has rewritten them", async () => {
-  const sales = (): DataFrame => strict.read.csv(Buffer.from("units;price\n1.234;0,50\n2.500;1,50\n"));
+  await using own = createContext({ failOnWarnings: ["TUTTI_GUESSED_DATA"] });
+  const sales = (): DataFrame => own.read.csv(Buffer.from("units;price\n1.234;0,50\n2.500;1,50\n"));
   await expect(sales().selectExpr("sum(cast(units as double))").collect()).rejects.toThrow('thousands: "."');
   expect(await sales().selectExpr("max(cast(replace(units, '.', '') as int)) v").first()).toEqual({ v: 2500 });
 });
@@ -123,21 +124,12 @@ test.each([
   expect(rows.map(({ v }) => v)).toEqual([first, second].map((one) => BigInt(one.replaceAll(".", ""))));
 });
 
-test("a column of IP addresses causes no warning, and one of long numbers has a code of its own", async () => {
+test("a column of IP addresses causes no warning, and one of long numbers does", async () => {
   const addresses = csv("k;v\na;192.168.100.200\nb;172.116.254.101\nc;10.0.0.1\nd;n/a\n", {});
   expect((await collectWarnings(() => addresses.collect())).warnings).toEqual([]);
-  await using own = createContext({ failOnWarnings: ["TUTTI_GUESSED_DATA", "TUTTI_GROUPED_DIGITS"] });
-  const ids = own.read.csv(Buffer.from("k;v\na;1.023.456.789\nb;1.098.765.432\n"));
-  await expect(ids.collect()).rejects.toMatchObject({ warningCode: "TUTTI_GROUPED_DIGITS" });
-});
-
-test.each([
-  ["1001", "1002", "1003", "1.234.567.890"],
-  ["1.234.567.890", "2.234.567.890", "Total", "3.234.567.890"],
-])("values with many groups cause no warning about guessed data: %s, %s, %s", async (...values) => {
   await using own = createContext({ failOnWarnings: ["TUTTI_GUESSED_DATA"] });
-  const rows = own.read.csv(Buffer.from(`k;v\n${values.map((value) => `a;${value}\n`).join("")}`));
-  expect((await collectWarnings(() => rows.collect())).result).toHaveLength(4);
+  const ids = own.read.csv(Buffer.from("k;v\na;1.023.456.789\nb;1.098.765.432\n"));
+  await expect(ids.collect()).rejects.toMatchObject({ warningCode: "TUTTI_GUESSED_DATA" });
 });
 
 test("a declared number warns if the option thousands removes the point of a fraction", async () => {

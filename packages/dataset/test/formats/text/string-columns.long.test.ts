@@ -93,18 +93,11 @@ test("the columns after the tenth share one warning", () => {
 });
 
 test.each([
-  ["Average NO2 2019", "9|27|NA", ["TUTTI_UNCLEAR_VALUES"]],
-  ["NO", "9.9|27.1|NA", ["TUTTI_UNCLEAR_VALUES"]],
-  ["SO2", "9.9|27.1|NA", ["TUTTI_GUESSED_DATA"]],
-  ["Order No", "9|27|NA", []],
-  ["version", "1.9|1.10|NA", []],
-])("the column %s with %s has the warnings %j", (name, values, expected) => {
-  const codes: string[] = [];
-  const scan = { options: {} };
-  const reading = { place: "file", source: "csv", format: plainFormat, scan } as const;
-  raiseStringWarnings(
-    findStringWarnings([{ name, texts: values.split("|") }], reading),
-    ({ code }) => void codes.push(code),
-  );
-  expect(codes).toEqual(expected);
+  ["Average NO2 2019", "9|27|NA", 1],
+  ["NO", "9.9|27.1|NA", 1],
+  ["SO2", "9.9|27.1|NA", 1],
+  ["Order No", "9|27|NA", 0],
+  ["version", "1.9|1.10|NA", 0],
+])("the column %s with %s has %i warnings", (name, values, count) => {
+  expect(warningsOf(values, [name])).toHaveLength(count);
 });

@@ -1,7 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { expect, test } from "vitest";
-import { col, createContext, expr, max, regexpReplace, struct, t, toDate, type DataFrame } from "../../../src/index.ts";
+import { col, expr, max, regexpReplace, struct, t, toDate, type DataFrame } from "../../../src/index.ts";
 import { openWithFolder } from "../../open-with-folder.ts";
 
 const { tutti, directory } = await openWithFolder({
@@ -35,16 +35,6 @@ test.each<[string, boolean, (frame: DataFrame) => DataFrame]>([
   ],
 ])("a query that %s a column of numbers and words warns: %s", async (_, warns, query) => {
   expect(await outcome(query(csv(sizes)).collect())).toMatch(warns ? /column "v": "XL" is read as a string/ : "quiet");
-});
-
-test("the count of a whole file reports that column only to a logger", async () => {
-  const logged: string[] = [];
-  const logger = { ...console, debug() {}, warn: (message: string) => void logged.push(message) };
-  await using checking = createContext({ logger, failOnWarnings: ["TUTTI_GUESSED_DATA"] });
-  const upload = checking.read.csv(Buffer.from(sizes));
-  expect([await upload.filter(col("k").gt(1)).count(), logged]).toEqual([2, []]);
-  expect([await upload.count(), logged]).toEqual([3, [expect.stringContaining('"XL" is read as a string')]]);
-  await expect(upload.collect()).rejects.toThrow('"XL" is read as a string');
 });
 
 test("types and toDate silence that warning, but nothing silences the one about totals", async () => {

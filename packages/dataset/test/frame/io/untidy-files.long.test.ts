@@ -62,7 +62,7 @@ test("a quote inside a bare value does not hide the line ends after it", async (
 });
 
 test.each([
-  ["n,v\na,- $220.00\nb,+ $9.00", {}, /^\[TUTTI_AMBIGUOUS_INPUT\] .*numberSymbols: "\$"/],
+  ["n,v\na,- $220.00\nb,+ $9.00", {}, /^\[TUTTI_GUESSED_DATA\] .*numberSymbols: "\$"/],
   ["n,v\na,- $220.00\nb,$9.00\nc,$1.00", {}, /^\[TUTTI_GUESSED_DATA\] .*numberSymbols: "\$"/],
   ["n, v\na, 3\nb, NA\nc, 5", { nullValue: "NA" }, /nullValue: \["NA", " NA"\]/],
   ["n,v\na,9\nb,KG\nc,6", {}, /keep the strings.*nullValue: "KG"/],

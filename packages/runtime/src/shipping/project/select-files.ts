@@ -116,7 +116,7 @@ export function selectFiles(
   for (const sent of [...files.keys(), ...folders])
     if (tree.omitted.get(sent) !== "unreadable") tree.omitted.delete(sent);
   const libraries = [...modules].filter((file) => isCode(file) && (file !== mainFile() || reached.includes(file)));
-  // Released programs rely on a function's own `require` loading in place, unless it also imports by path.
+  // A function's own `require` loads in place, unless it also imports by path.
   const ofLoaders = byPath.length === 0 ? loaders.flatMap((file) => packageAround(file) ?? []) : [];
   const namedPackages = new Set([...graph.namedPackages(needs, modules), ...ofLoaders]);
   const excludedImports = new Set([...graph.reach(needs)].filter(isExcluded));

@@ -13,7 +13,7 @@ import { createColumnOrder } from "./view-columns.ts";
 /**
  * Creates the view of `CREATE TEMPORARY VIEW`. As in Spark, it follows the views, tables, variables and functions that
  * it uses. It keeps the last definition of a view that reads this view in turn. Spark fails if a view is dropped;
- * released programs may read on, so that warns.
+ * here the query keeps its definition, and warns.
  */
 export function createView(
   session: FrameSession,

@@ -2,13 +2,12 @@ import { DatasetError } from "../../../base/dataset-error.ts";
 import type { QueryScope } from "../../../base/queries/query-scope.ts";
 import { checkDistinct } from "../../../plan/column-names.ts";
 import { functionOf } from "../../../plan/functions/registry.ts";
-import { findInPlan } from "../../../plan/leaves.ts";
 import type { FunctionDefinition, Name } from "../../../plan/parse/commands/command-tree.ts";
 import type { Parser } from "../../../plan/parse/parser.ts";
 import type { SqlToken } from "../../../plan/parse/sql-tokens.ts";
 import { selectAll, selectValues, type Call, type Query, type QueryInput } from "../../../plan/parse/syntax-tree.ts";
 import type { LinkedText, PlanNode } from "../../../plan/plan-node.ts";
-import type { Resolved, ResolvedPlan } from "../../../plan/resolved-plan.ts";
+import type { Resolved } from "../../../plan/resolved-plan.ts";
 import { defaultOf } from "../../../plan/sql/assign-columns.ts";
 import { isSameName } from "../../../plan/sql/column-scope.ts";
 import type { Routine, SessionNames, SqlRoutine } from "../../../plan/sql/session-names.ts";
@@ -19,7 +18,7 @@ import { sharingViews, viewNamed } from "../spark-sql-view.ts";
 import type { FunctionText, NameScope } from "./sql-session.ts";
 
 /** The names that the parser has found in a text. */
-export type TextNames = Pick<Parser, "sql" | "tokens" | "inputs" | "calls"> & Pick<LinkedText, "undefinedVariable">;
+export type TextNames = Pick<Parser, "sql" | "tokens" | "inputs" | "calls">;
 
 /** The functions that return a part of the name of the current database, by its position from the end. */
 export const databaseFunctions: ReadonlyMap<string, number> = new Map([
@@ -61,7 +60,7 @@ export function linkText(
 ): Eventual<LinkedText> {
   const called = [...text.calls.keys()];
   const functions = called.map((name) => linkFunction(session, name, scope));
-  const { sql, tokens, undefinedVariable } = text;
+  const { sql, tokens } = text;
   const qualifiers = text.inputs.map((input) =>
     input.kind === "table" ? qualifierOf(session, input.name, { tokens, scope }) : undefined,
   );
@@ -83,7 +82,6 @@ export function linkText(
         sql,
         inputs: all,
         names: { variables, routines, qualifiers: known },
-        undefinedVariable,
       }));
     }),
   );
@@ -177,18 +175,6 @@ function linkFunction(session: FrameSession, name: string, names: NameScope): Ev
 export function withParent(parents: readonly string[], name: string): readonly string[] {
   if (!parents.includes(name)) return [...parents, name];
   throw new DatasetError("invalid-plan", `${name} is defined by itself: ${[...parents, name].join(" uses ")}`);
-}
-
-/**
- * Analyzes a plan for a command. Throws if one of its texts has an undefined variable, because that could empty a
- * table.
- */
-export async function analyzeDefined(session: FrameSession, plan: PlanNode, scope: QueryScope): Promise<ResolvedPlan> {
-  const check = (): void => {
-    const [found] = findInPlan(plan, (one): one is LinkedText => (one as LinkedText).undefinedVariable !== undefined);
-    if (found?.undefinedVariable !== undefined) throw found.undefinedVariable;
-  };
-  return await session.analyze(plan, scope).finally(check);
 }
 
 /**

@@ -3,7 +3,6 @@ import { booleanType, stringType, type Field, type Schema } from "../../../plan/
 import type { CommandOf, Name } from "../../../plan/parse/commands/command-tree.ts";
 import type { PlanNode } from "../../../plan/plan-node.ts";
 import type { FrameSession } from "../../session/frame-session.ts";
-import { analyzeDefined } from "./link-text.ts";
 
 export type ResultRow = readonly (string | bigint | boolean | null | undefined)[];
 
@@ -80,7 +79,7 @@ export async function firstRows(
   plan: PlanNode,
   { count, scope }: { readonly count: number; readonly scope: QueryScope },
 ): Promise<readonly (readonly unknown[])[]> {
-  const { schema } = await analyzeDefined(session, plan, scope);
+  const { schema } = await session.analyze(plan, scope);
   const rows = await session.host.frameOf(plan).limit(count).collect({ signal: scope.signal });
   return rows.map((row) => schema.map(({ name }) => row[name]));
 }

@@ -15,7 +15,7 @@ import type { Timestamp } from "../../../values/values.ts";
 import { isLoad, type Eventual } from "../../session/deferred-plan.ts";
 import type { FrameSession } from "../../session/frame-session.ts";
 import type { ParsedText } from "../spark-sql-text.ts";
-import { analyzeDefined, planOfQuery } from "./link-text.ts";
+import { planOfQuery } from "./link-text.ts";
 import { firstRows } from "./results.ts";
 import { Assigned } from "./sql-session.ts";
 
@@ -31,7 +31,7 @@ export function assignVariables(
   const targets = names.map((name) => ({ name, assigned: new Assigned(variables.get(name)) }));
   for (const { name, assigned } of targets) variables.set(name, assigned);
   return commands.add(text.sql, async ({ scope }) => {
-    const input = await analyzeDefined(session, plan, scope);
+    const input = await session.analyze(plan, scope);
     if (input.schema.length !== names.length)
       throw new DatasetError("schema-mismatch", `SET VAR requires ${names.length} values, got ${input.schema.length}`);
     const columns = targets.map(({ name, assigned: { value: old } }, index) => {

@@ -54,15 +54,15 @@ test("the timeout of an action cancels its command, and the table keeps its rows
   expect(await run("table t")).toEqual(["1"]);
 });
 
-test("an undefined variable fails a write, also through views, but not in a comment or a parameter", async () => {
+test("an undefined variable fails each statement, but not in a comment or a parameter", async () => {
   const { tutti, run } = openWarehouse();
-  await run(
-    "create table t as select 'a' as s; create temp view v as select * from t where s = '${day}'; create temp view w as table v; set alias=${day}",
-  );
-  for (const query of ["select '${day}'", "select ${day}", "select '${alias}'", "table w"])
-    await expect(run(`insert overwrite t ${query}`)).rejects.toThrow("${day} is not defined");
+  await run("create table t as select 'a' as s; set alias=${day}");
+  for (const start of ["", "insert overwrite t", "create temp view v as", "explain", "describe query"])
+    for (const query of ["select '${day}'", "select ${day}", "select '${alias}'"])
+      await expect(run(`${start} ${query}`)).rejects.toThrow("${day} is not defined");
   await tutti.sparkSql("insert into t /* ${day} */ select :s", { s: "${dir}" }).collect();
   expect(await run("table t")).toEqual(["${dir}", "a"]);
+  expect(await run("set spark.sql.variable.substitute=false; select '${day}'")).toEqual(["${day}"]);
 });
 
 test("scripts that run at once keep their own variables", async () => {

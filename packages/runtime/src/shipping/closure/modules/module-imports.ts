@@ -36,8 +36,8 @@ export interface ScriptFacts {
   readonly isStrict: boolean;
   readonly bindings: ReadonlyMap<string, ImportBinding>;
   /**
-   * Imports that are sent as copies if that is possible: those of a file with `export { name }`. Released programs rely
-   * on the copies, for example of a table that they fill at their start. Also those that only jest can resolve, and
+   * Imports that are sent as copies if that is possible: those of a file with `export { name }`. A copy has the content
+   * of a table that the program fills at its start. Also those that only jest can resolve, and
    * those beside `vi.mock`.
    */
   readonly copiedBindings: ReadonlyMap<string, ImportBinding>;
