@@ -50,10 +50,9 @@ const failedWrite: Evidence = [
   "bad-input.long.test.ts",
 ];
 const killedStream = dataset("streaming/kills.long", "a query that is killed continues without lost or repeated rows");
-const harmfulOption = datasetOption("an option that would lose data or change a result throws");
-const unknownOption = optionRule("unknown options cause one warning that names the nearest option, also in a loop");
-const topicsOption = topics("options", "is rejected, because records would stay in memory");
-const coordValue = coord("options", "an invalid value is rejected at the call");
+const datasetMistake = datasetOption("a mistake in a call is an error");
+const coordMistake = coord("options", "a mistake is an error, and changes nothing");
+const topicsMistake = topics("options", "a mistake is an error, and changes nothing");
 
 /** The tests of each promise, by its first words. */
 const evidence: Readonly<Record<string, readonly [Evidence, ...Evidence[]]>> = {
@@ -289,48 +288,30 @@ const evidence: Readonly<Record<string, readonly [Evidence, ...Evidence[]]>> = {
     dataset("dstream/checkpoint", "an interrupted batch keeps its files, and saves each line once"),
   ],
 
-  // Unknown options
+  // Mistakes in calls
   "Node.js runs TypeScript without checking types, so functions check": [
-    datasetOption("every function with options reports"),
-    ...[consensus, coord, topics, runtime].map((of) => of("options", "every function that takes options reports")),
+    datasetOption("every function with options rejects"),
+    ...[consensus, coord, topics, runtime].map((of) => of("options", "every function that takes options rejects")),
   ],
-  "The mistakes in the first table throw": [harmfulOption],
-  "Any other unknown option is ignored": [datasetOption("any other option causes one warning")],
-  "`writeTo` |": [datasetOption("writeTo has no option checkpointLocation")],
-  "estimators, `crossValidate` |": [
-    datasetOption("has no option maxDepth (use depthMax)"),
-    datasetOption("prefer must be"),
+  "A mistake throws before": [coordMistake, topicsMistake],
+  "The message names the key": [optionRule("one error names all unknown options, and the nearest right ones")],
+  "Its code is": [datasetMistake, coordMistake, topicsMistake],
+  "an unknown option |": [coord("options", "connect has no option ssl")],
+  "an invalid value |": [coord("options", "renew must be a boolean")],
+  "options that are not an object |": [datasetOption("sortByKey: the options must be an object")],
+  "a surplus argument |": [datasetOption("functions and methods reject an argument")],
+  "an unknown event |": [coord("client/session/session", "a listener for an event that does not exist")],
+  "an option whose loss": [topics("options", "requires the option directory")],
+  "An environment variable is a string": [coord("options", "an invalid value is rejected at the call")],
+  "An option whose value is `undefined`": [optionRule("known, undefined and inherited options are no mistake")],
+  "A function or a bound method": [
+    datasetOption("the arguments that map, reduce and forEach add"),
+    coord("options", "the index that Array.map passes"),
   ],
-  "boolean options of `dataset`": [datasetOption("ascending must be a boolean")],
-  "readers and writers of files |": [
-    datasetOption("read.csv has no option sep"),
-    datasetOption("write.csv has no option mode"),
-  ],
-  "`openTopics` |": [topicsOption],
-  "`startKafkaServer` |": [topics("options", "startKafkaServer rejects dataDir")],
-  "`connect` and the servers of `coord` |": [coordValue],
-  "The error names the right form": [harmfulOption, topicsOption],
-  "Its code is": [harmfulOption, topicsOption, coord("integration/server", "one error names all invalid options")],
-  "Names match regardless of case": [optionRule("regardless of case and underscores")],
-  "If you also set the right option": [
-    optionRule("throws only if ignoring it does harm"),
-    optionRule("a strict function throws"),
-  ],
-  "A known option with a value out of range": [coord("integration/server", "one error names all invalid options")],
-  "Other mistakes cause a": [unknownOption],
-  "an unknown option |": [unknownOption],
-  "options that are not an object |": [datasetOption("sortByKey ignores a boolean")],
-  "a surplus argument": [datasetOption("frame.union takes 1 argument")],
-  "a string in place of a boolean |": [coord("options", "it counts as true")],
-  "a listener for an event": [coord("client/session/session", "a listener for an event that does not exist")],
-  "a `watch`, `onEvent` or frame's `onProgress`": [
-    coord("options", "watch must be a function"),
-    runtime("options", "an onEvent that is not a function"),
-    datasetOption("onProgress must be a function"),
-  ],
+  "A record that was read": [topics("options", "a record that was read can be sent")],
+  "A valid option may have no effect": [coord("directory/shared-directory", "with options that have no effect there")],
   "In `coord`, a bare integer": [coord("options", "a bare version makes a write conditional")],
   "-1 matches any version": [coord("options", "-1 matches any version")],
-  "An option whose value is `undefined`": [optionRule("known, undefined and inherited options cause no warning")],
 };
 
 /** The first words of sentences that promise nothing: introductions, conditions and references. */

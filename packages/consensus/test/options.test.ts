@@ -1,5 +1,6 @@
-import { uncheckedOptions } from "@tutti/testkit";
+import { uncheckedArguments, uncheckedOptions } from "@tutti/testkit";
 import { expect, test } from "vitest";
+import * as consensus from "../src/index.ts";
 import { checkLinearizability, counterModel } from "../src/check/index.ts";
 import {
   createBackup,
@@ -56,7 +57,7 @@ function open(more: object): Promise<Replica> {
   });
 }
 
-test("every function that takes options reports an unknown one once", async () => {
+test("every function that takes options rejects an unknown one", async () => {
   await using replica = await open({});
   const typedMachine = { initial: {}, commands: { pass: () => 1 } };
   const openTyped = (more: object) => {
@@ -88,8 +89,7 @@ test("every function that takes options reports an unknown one once", async () =
     "Replica.read": (unknown) => replica.read(() => 1, unknown),
     "Replica.digest": (unknown) => replica.digest(unknown),
     "Replica.transferLeadership": (unknown) => replica.transferLeadership(1, unknown),
-    recoverQuorum: (unknown) =>
-      recoverQuorum({ id: 1, storage: createMemoryDisk(), protocol: zab(), ...unknown }).catch(() => undefined),
+    recoverQuorum: (unknown) => recoverQuorum({ id: 1, storage: createMemoryDisk(), protocol: zab(), ...unknown }),
     "Replica.reconfigure": (unknown) => replica.reconfigure(members, unknown),
     openReplica: async (unknown) => (await open(unknown)).close(),
     seedStorage: (unknown) => seedStorage({ id: 1, storage: createMemoryDisk(), chunks: [], ...unknown }),
@@ -129,4 +129,12 @@ test("every function that takes options reports an unknown one once", async () =
       "printRows",
     ]),
   ).toEqual([]);
+});
+
+test("functions and the methods of a replica reject a surplus argument", async () => {
+  await using replica = await open({});
+  // The first ones run for each command or message. A handler of a signal gets arguments, and must still close.
+  const exceptions =
+    /^(commandTimeMs|versionInForce|answerProposer|majority|\w+(Ballots?|Zxid)|(counter|epoch|zxid)Of|Replica.close)$/;
+  expect(await uncheckedArguments("consensus", { "": consensus, Replica: replica }, exceptions)).toEqual([]);
 });

@@ -1,3 +1,5 @@
+import { isFromIteration } from "@tutti/stdx";
+import { checkArguments } from "./base/call-checks.ts";
 import { DatasetError } from "./base/dataset-error.ts";
 import { optionChecker, type OptionChecker } from "./base/option-checker.ts";
 import { timeZoneOf } from "./engine-settings.ts";
@@ -38,10 +40,10 @@ export interface SqlProblem {
   readonly message: string;
 }
 
-const checkOptions: OptionChecker<SqlCheckOptions> = optionChecker<SqlCheckOptions>(
-  { variables: true, functions: true },
-  { isStrict: true },
-);
+const checkOptions: OptionChecker<SqlCheckOptions> = optionChecker<SqlCheckOptions>({
+  variables: true,
+  functions: true,
+});
 
 interface CheckState {
   readonly settings: Map<string, string>;
@@ -61,6 +63,8 @@ interface CheckState {
  * ```
  */
 export function checkSqlScript(script: string, options?: SqlCheckOptions): readonly SqlProblem[] {
+  checkArguments("checkSqlScript", arguments, 2);
+  if (isFromIteration(arguments)) options = {};
   const { variables, functions = [] } = checkOptions("checkSqlScript", options);
   const state: CheckState = {
     settings: settingsOf("checkSqlScript: variables", variables),

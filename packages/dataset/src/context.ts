@@ -7,8 +7,9 @@ import {
   type JobEvents,
   type StateOptions,
 } from "@tutti/runtime";
-import { checkFlag, checkLoggerMethods, warnOnce } from "@tutti/stdx";
+import { kinds } from "@tutti/stdx";
 import { contextClosed } from "./base/aborted.ts";
+import { checkArguments } from "./base/call-checks.ts";
 import { ContextWarnings } from "./base/warnings/context-warnings.ts";
 import { DatasetError, invalidArgument } from "./base/dataset-error.ts";
 import { keepingCallSite } from "./base/queries/job-label.ts";
@@ -155,10 +156,10 @@ const checkContextOptions: OptionChecker<ContextOptions> = optionChecker<Context
     setup: true,
     env: true,
     executor: true,
-    ownsExecutor: true,
+    ownsExecutor: kinds.flag,
     engineMemoryBytesMax: true,
     engineThreads: true,
-    logger: true,
+    logger: kinds.logger,
     failOnWarnings: true,
     timeZone: true,
     partitionedPlans: true,
@@ -166,15 +167,15 @@ const checkContextOptions: OptionChecker<ContextOptions> = optionChecker<Context
     partitionedBytesMin: true,
     broadcastBytesMax: true,
     skewedRowsMin: true,
-    sqlReadsFiles: true,
-    sqlWritesFiles: true,
+    sqlReadsFiles: kinds.flag,
+    sqlWritesFiles: kinds.flag,
     settings: true,
-    deltaTable: true,
+    deltaTable: kinds.callback,
     sqlDialect: true,
     conventions: true,
     catalog: true,
   },
-  { bare: "threads", flags: ["sqlReadsFiles"], aliases: { master: "threads" } },
+  { bare: "threads", aliases: { master: "threads" } },
 );
 
 /** Creates RDDs and frames. */
@@ -241,6 +242,7 @@ export interface Context extends FrameSource, AsyncDisposable {
  * ```
  */
 export function createContext(options: ContextOptions = {}): Context {
+  checkArguments("createContext", arguments, 1);
   options ??= {};
   const warnings = new ContextWarnings(options);
   return warnings.around(() => openContext(options, warnings));
@@ -249,10 +251,6 @@ export function createContext(options: ContextOptions = {}): Context {
 export function openContext(options: ContextOptions, warnings: ContextWarnings): Context {
   checkContextOptions("createContext", options);
   checkConventions(options);
-  checkFlag("createContext: ownsExecutor", options.ownsExecutor);
-  checkLoggerMethods("createContext", options.logger, {
-    toError: invalidArgument,
-  });
   const sqlAccess = sqlAccessOf(options);
   sharePinnedSlots();
   const executor = executorFor(options);
@@ -293,7 +291,6 @@ function sqlAccessOf({
   deltaTable,
   ...options
 }: ContextOptions): SqlAccess {
-  checkFlag("createContext: sqlWritesFiles", sqlWritesFiles);
   const settings = settingsOf("createContext: settings", options.settings);
   for (const [key, value] of settings) checkSetting(key, value, { isOnSpark: false });
   const zone = settings.get(timeZoneKey) ?? timeZone;
@@ -347,9 +344,8 @@ function executorFor({
     throw new DatasetError("invalid-argument", "createContext: executor must be an executor, got a promise; await it");
   }
   if (executor !== undefined && (setup ?? env) !== undefined)
-    warnOnce(
-      "TUTTI_IGNORED_OPTION",
-      "createContext: setup and env have no effect with the option executor; pass them to that executor",
+    throw invalidArgument(
+      "createContext: setup and env cannot be used with the option executor; pass them to that executor",
     );
   if (executor !== undefined) return executor;
   try {

@@ -1,5 +1,5 @@
 import type { Executor } from "@tutti/runtime";
-import { kinds, problemsOfNumbers } from "@tutti/stdx";
+import { kinds, problemsOfValues } from "@tutti/stdx";
 import { checkPartitionCount } from "./base/check-argument.ts";
 import { DatasetError, invalidArgument } from "./base/dataset-error.ts";
 import type { FrameEngineOptions, PartitionedOptions } from "./embedded-engine.ts";
@@ -23,7 +23,7 @@ export type PartitionedPlans = "auto" | "always" | "never";
 
 const threadsMax = 1024;
 const memoryBytesMin = 16 * 1024 * 1024;
-const threshold = kinds.lenient(kinds.number(0));
+const threshold = kinds.number(0);
 const numberKinds = {
   engineThreads: kinds.count(1, threadsMax),
   engineMemoryBytesMax: kinds.finite(kinds.number(memoryBytesMin)),
@@ -42,7 +42,7 @@ export function engineSettings(options: EngineOptions, executor: () => Executor)
   } = options;
   const timeZone = timeZoneOf(options.timeZone ?? "UTC");
   const partitioned = partitionedOf(options, executor);
-  const problems = problemsOfNumbers(options, numberKinds);
+  const problems = problemsOfValues(options, numberKinds);
   if (problems.length > 0) throw invalidArgument(problems.join("; "));
   const limits =
     (memoryBytesMax ?? threads ?? spillDirectory) === undefined

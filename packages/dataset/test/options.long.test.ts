@@ -1,9 +1,16 @@
 import { readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { Readable } from "node:stream";
-import { collectWarnings, functionsWithOptions, uncheckedOptions, type CallWithOptions } from "@tutti/testkit";
+import {
+  collectWarnings,
+  functionsWithOptions,
+  uncheckedArguments,
+  uncheckedOptions,
+  type CallWithOptions,
+} from "@tutti/testkit";
 import { openTopics } from "@tutti/topics";
 import { afterAll, describe, expect, test } from "vitest";
+import * as dataset from "../src/index.ts";
 import { StreamingContext } from "../src/dstream/index.ts";
 import { createGraph } from "../src/graph/index.ts";
 import {
@@ -132,7 +139,7 @@ function frameCalls(): Calls {
   const toTable =
     (name: string): CallWithOptions =>
     (unknown) =>
-      expect(call(texts.write, name, "sales", unknown)).rejects.toThrow("no catalog");
+      call(texts.write, name, "sales", unknown);
   return {
     ...methodsOf("DataFrame", () => texts, {
       ...each("foreach foreachPartition", () => [nothing]),
@@ -304,7 +311,7 @@ function otherCalls(): Calls {
     toJson: (unknown) => frame.select(toJson("words", unknown)),
     connectSpark: connect,
     // The server has no TLS, so the connection fails after the check.
-    "connectSpark's tls": (unknown) => connect({ tls: unknown, reconnectMs: 0 }).catch(nothing),
+    "connectSpark's tls": (unknown) => connect({ tls: unknown, reconnectMs: 0 }),
     "Storage.chunks": (unknown) => Readable.from(storage.chunks(import.meta.filename, unknown)).toArray(),
     "Storage.create": (unknown) => storage.create(path.join(directory, "created"), "", unknown),
     "Storage.list": (unknown) => storage.list(directory, unknown),
@@ -329,7 +336,7 @@ function otherCalls(): Calls {
   };
 }
 
-test("every function with options reports an unknown option once", async () => {
+test("every function with options rejects an unknown option", async () => {
   const calls: Calls = {
     ...rddCalls("Rdd"),
     ...rddCalls("Actions"),
@@ -367,8 +374,8 @@ test("every function with options reports an unknown option once", async () => {
   expect(await uncheckedOptions("dataset", calls, [...ofOtherPackages, ...withoutOptions])).toEqual([]);
 });
 
-describe("an option that would lose data or change a result throws", () => {
-  test.each<[string, () => Promise<unknown>]>([
+describe("a mistake in a call is an error", () => {
+  test.each<[string, () => unknown]>([
     ["writeTo has no option checkpointLocation (use checkpoint)", () => runStream({ checkpointLocation: output() })],
     ["writeTo has no option outputMode (use mode)", () => runStream({ outputMode: "update" })],
     ["checkpoint (pass checkpoint in the second argument)", () => runStream({}, { directory, checkpoint: output() })],
@@ -379,7 +386,7 @@ describe("an option that would lose data or change a result throws", () => {
     ],
     ["{ on: function }, got { everyMs: '10' }", () => runStream({ trigger: { everyMs: "10" } })],
     [
-      'prefer must be "highest" or "lowest", got \'max\'',
+      'prefer must be "highest" or "lowest", got "max"',
       () => call(ml, "crossValidate", frame, { ...validation, prefer: "max" }),
     ],
     [
@@ -409,28 +416,17 @@ describe("an option that would lose data or change a result throws", () => {
     ['threads must be an integer from 0 to 1024, got "1"', async () => createContext({ threads: "1" as never })],
     ['sortBy: ascending must be a boolean, got "desc"', () => call(numbers, "sortBy", first, { ascending: "desc" })],
     ["read.csv has no option sep (use separator)", () => call(tutti.read, "csv", file, { sep: ";" })],
-    ["read.csv: the options must be an object, got 'b.csv'", () => call(tutti.read, "csv", file, "b.csv")],
+    ["read.csv: the options must be an object, got a string", () => call(tutti.read, "csv", file, "b.csv")],
     [
       "stream(…).csv has no option maxFilesPerTrigger (use filesPerBatch)",
       () => call(reader, "csv", directory, { maxFilesPerTrigger: 1 }),
     ],
     ["write.csv has no option mode (call write.mode(…))", () => call(frame.write, "csv", output(), { mode: "append" })],
-  ])("%s", async (message, action) => {
-    await expect(action()).rejects.toMatchObject({
-      code: "invalid-argument",
-      message: expect.stringContaining(message) as string,
-    });
-  });
-});
-
-describe("any other option causes one warning", () => {
-  test.each<[string, () => unknown]>([
-    ["writeTo has no option outputMode (use mode)", () => runStream({ outputMode: "append" })],
     [
       "writeTo has no option outputMode (use mode) or queryName",
       () => runStream({ outputMode: "update", queryName: "q", mode: "update" }),
     ],
-    ["got 'min'; using \"lowest\"", () => call(ml, "crossValidate", frame, { ...validation, prefer: "min" })],
+    ['got "min"', () => call(ml, "crossValidate", frame, { ...validation, prefer: "min" })],
     ["linearRegression has no option regParam", () => call(ml, "linearRegression", { ...labeled, regParam: 0 })],
     [
       "logisticRegression has no option regParam",
@@ -449,7 +445,7 @@ describe("any other option causes one warning", () => {
       () => call(createGraph({ edges }), "pageRank", { resetProbability: 0.5 }),
     ],
     [
-      "parallelize ignores a number, because its options must be an object; did you mean { partitionCount: … }?",
+      "parallelize: the options must be an object, got a number; did you mean { partitionCount: … }?",
       () => call(tutti, "parallelize", [1], 4),
     ],
     ["did you mean { columns: … }?", () => call(frame.na, "drop", ["x"])],
@@ -458,30 +454,33 @@ describe("any other option causes one warning", () => {
     ["charset (did you mean encoding?)", () => call(tutti, "textFile", file, { charset: "latin1" })],
     ["reverse (use ascending: false)", () => call(numbers, "sortBy", first, { reverse: true })],
     ["onProgress must be a function, got true", () => call(frame, "count", { onProgress: true })],
-    ["na.replace replaces nothing", () => call(frame.na, "replace", { n1: "m" })],
-    ["na.fill ignores its second argument", () => call(frame.na, "fill", { x: 0 }, ["x"])],
-    ["frame.union takes 1 argument and ignores the others", () => call(frame, "union", frame, frame)],
+    ["na.replace: pairs must be a Map", () => call(frame.na, "replace", { n1: "m" })],
+    ["na.fill takes no second argument", () => call(frame.na, "fill", { x: 0 }, ["x"])],
+    ["frame.union takes 1 argument, got 2", () => call(frame, "union", frame, frame)],
     ["use dropDuplicates", () => call(frame, "distinct", "x")],
     ["use offset(n).limit(count)", () => call(frame, "limit", 1, 2)],
     ["ascNullsLast()", () => call(col("x"), "asc", { nulls: "last" })],
     ["use ilike", () => call(col("name"), "like", "X", { caseInsensitive: true })],
     ["use repartition", () => call(numbers, "coalesce", 5, true)],
     ["groups.count takes no arguments", () => call(frame.groupBy("y"), "count", "x")],
-    ["reduceByKey ignores a number", () => call(pairs, "reduceByKey", first, 4)],
-    ["textFile ignores a number", () => call(tutti, "textFile", file, 4)],
+    ["reduceByKey: the options must be an object", () => call(pairs, "reduceByKey", first, 4)],
+    ["textFile: the options must be an object", () => call(tutti, "textFile", file, 4)],
     [
-      "sortByKey ignores a boolean, because its options must be an object; did you mean { ascending: … }?",
+      "sortByKey: the options must be an object, got a boolean; did you mean { ascending: … }?",
       () => call(pairs, "sortByKey", false),
     ],
     ["countByValue has no option signl (did you mean signal?)", () => call(numbers, "countByValue", { signl: 1 })],
     ["toLocalIterator has no option timeout", () => numbers.toLocalIterator({ timeout: 1 } as object)],
     ["batches has no option timeout", () => frame.batches({ timeout: 1 } as object)],
     [
-      'kafkaSource: deletedRecords must be "fail" or "skip", got \'ignore\'',
+      'kafkaSource: deletedRecords must be "fail" or "skip", got "ignore"',
       () => call({ kafkaSource }, "kafkaSource", { servers, topic: "rows", deletedRecords: "ignore" }),
     ],
   ])("%s", async (message, action) => {
-    expect(await collectWarnings(action)).toEqual([expect.stringContaining(message)]);
+    await expect((async () => await action())()).rejects.toMatchObject({
+      code: "invalid-argument",
+      message: expect.stringContaining(message) as string,
+    });
   });
 });
 
@@ -499,44 +498,36 @@ test("unionByName does not suggest a column that both sides have", () => {
 });
 
 test("the arguments that map, reduce and forEach add, and undefined, are not surplus", async () => {
-  const warnings = await collectWarnings(async () => {
-    [frame, frame].map(frame.except.bind(frame));
-    new Set([frame]).forEach(frame.intersect.bind(frame));
-    [frame, frame].reduce((left, right) => left.exceptAll(right));
-    await call(frame, "offset", 1, undefined);
-  });
-  expect(warnings).toEqual([]);
+  new Set([frame]).forEach(frame.intersect.bind(frame));
+  const results = [
+    ...[frame].map(frame.except.bind(frame)),
+    ...[file].map(tutti.read.text as (path: string) => { count(): Promise<number> }),
+    ...[file].map(tutti.textFile as (path: string) => { count(): Promise<number> }),
+    frame.select(...Array.from(new Set(["x"]), col)),
+    (await call(frame, "offset", 1, undefined)) as typeof frame,
+  ];
+  expect(await Promise.all(results.map((one) => one.count()))).toEqual([0, 1, 1, 4, 3]);
 });
 
-/** Returns the most parameters that an overload in a line of the API report has. A rest parameter counts as 20. */
-function parameterCount(type: string): number {
-  let flat = type.replace(/^\{ (.*) \}$/, "$1").replaceAll("=>", "");
-  const innermost = /<[^<>]*>|\{[^{}]*\}|\[[^[\]]*\]|(?<=[:|(] ?)\([^()]*\)/g;
-  while (flat.search(innermost) >= 0) flat = flat.replace(innermost, "");
-  const lists = [...flat.matchAll(/\(([^()]*)\)/g)].map(([, list = ""]) => list.split(", "));
-  const isParameter = (one: string): boolean => one !== "" && !one.startsWith("this:");
-  return Math.max(...lists.map((list) => (list.at(-1)!.startsWith("...") ? 20 : list.filter(isParameter).length)));
-}
-
-test.each<[string, object]>([
-  ["DataFrame", frame],
-  ["Column", col("x")],
-  ["Rdd", numbers],
-  ["GroupedFrame", frame.groupBy("y")],
-])("no method of %s warns about an argument that the API report lists", async (type, owner) => {
-  const report = await readFile(new URL("../../../api/dataset.md", import.meta.url), "utf8");
-  const members = new RegExp(`^interface ${type}<.*\\n((?:  .*\\n)+)`, "m").exec(report)![1]!;
-  // The check runs before the method. Without `this` and with symbols as arguments, the method fails before it does work.
-  const warnings = await collectWarnings(async () => {
-    for (const [, name = "", signature = ""] of members.matchAll(/^  (\w+): (.*);$/gm)) {
-      const args = Array.from({ length: parameterCount(signature) }, () => Symbol("invalid"));
-      const method = Reflect.get(owner, name) as (...args: unknown[]) => unknown;
-      await Promise.resolve()
-        .then(() => method(...args))
-        .catch(nothing);
-    }
-  });
-  expect(warnings.filter((one) => /^\w+\.\w+ takes /.test(one))).toEqual([]);
+test("functions and methods reject an argument that the API report does not list", async () => {
+  const owners = {
+    "": { ...dataset, ...ml, avro, createGraph, kafkaSink, kafkaSource, mapReduce, readKafka, stream, writeKafka },
+    Catalog: tutti.catalog,
+    Column: col("x"),
+    Context: tutti,
+    DataFrame: frame,
+    DStream: new StreamingContext(tutti, { everyMs: 1 }).queueStream([]),
+    FrameReader: tutti.read,
+    FrameStatistics: frame.stat,
+    FrameWriter: frame.write,
+    Gaps: frame.na,
+    Graph: createGraph({ edges }),
+    GroupedFrame: frame.groupBy("y"),
+    Rdd: numbers,
+    StreamReader: reader,
+  };
+  // A handler of a signal gets arguments, and must still close the context.
+  expect(await uncheckedArguments("dataset", owners, /^Context.close$/)).toEqual([]);
 });
 
 test("an error names the caller's line, although the check of the arguments adds stack frames", () => {

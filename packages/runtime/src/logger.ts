@@ -1,5 +1,4 @@
-import { checkLoggerMethods, emitWarning, messageOf } from "@tutti/stdx";
-import { invalidArgument } from "./runtime-error.ts";
+import { emitWarning, messageOf } from "@tutti/stdx";
 
 /** Receives log messages. pino, winston and `console` fit. */
 export interface Logger {
@@ -11,11 +10,6 @@ export interface Logger {
   warn(message: string): void;
   /** Logs a failure. */
   error(message: string): void;
-}
-
-/** Warns if a logger lacks a method. */
-export function checkLogger(caller: string, logger: Logger | undefined): void {
-  checkLoggerMethods(caller, logger, { toError: invalidArgument });
 }
 
 /**

@@ -1,5 +1,7 @@
-import { collectWarnings, uncheckedOptions } from "@tutti/testkit";
+import { collectWarnings, uncheckedArguments, uncheckedOptions } from "@tutti/testkit";
 import { expect, test } from "vitest";
+import * as clusters from "../src/cluster/index.ts";
+import * as runtime from "../src/index.ts";
 import { startServer } from "@tutti/coord/server";
 import {
   connectCluster,
@@ -30,12 +32,12 @@ const ignore = (): void => undefined;
 function callsOf(owner: string, executor: Executor): Record<string, (unknown: object) => unknown> {
   return {
     [`${owner}.map`]: (unknown) => executor.map([], (item) => item, unknown),
-    [`${owner}.run`]: (unknown) => executor.run(invalidJob, unknown).catch(ignore),
+    [`${owner}.run`]: (unknown) => executor.run(invalidJob, unknown),
     [`${owner}.withOptions`]: (unknown) => executor.withOptions(unknown).map([], (item) => item),
   };
 }
 
-test("every function that takes options reports an unknown one once", async () => {
+test("every function that takes options rejects an unknown one", async () => {
   await using server = await startServer();
   const coord = server.connectString;
   await using _master = await startMaster({ coord });
@@ -57,16 +59,15 @@ test("every function that takes options reports an unknown one once", async () =
     "ClusterDriver.close": async (unknown) => (await connectCluster(coord, { slotsMin: 0 })).close(unknown),
     "Submitter.map": (unknown) => executor.withOptions({}).map([1], (item) => item, unknown),
     "Submitter.withOptions": (unknown) => executor.withOptions({}).withOptions(unknown).withOptions({}),
-    "ClusterDriver.attach": (unknown) => driver.attach("j1", unknown).catch(ignore),
-    "ClusterDriver.startDetached": (unknown) => driver.startDetached(invalidJob, unknown).catch(ignore),
+    "ClusterDriver.attach": (unknown) => driver.attach("j1", unknown),
+    "ClusterDriver.startDetached": (unknown) => driver.startDetached(invalidJob, unknown),
     "ClusterWorker.drain": async (unknown) => (await startWorker({ coord, slotCount: 1 })).drain(unknown),
     createExecutor: (unknown) => createExecutor({ threads: 1, ...unknown }).close(),
     createThreadExecutor: (unknown) => createThreadExecutor(unknown).close(),
     createInProcessExecutor: (unknown) => createInProcessExecutor(unknown).close(),
     listProject: (unknown) => listProject({ root: writeFolder(), ...unknown }),
     // An empty folder has no packages, so this fails after the check of the options.
-    packProject: (unknown) =>
-      packProject(`${writeFolder()}/a.tar.gz`, { root: writeFolder(), ...unknown }).catch(ignore),
+    packProject: (unknown) => packProject(`${writeFolder()}/a.tar.gz`, { root: writeFolder(), ...unknown }),
     runNative: (unknown) => runNative(async () => undefined, unknown),
     traceJobs: async (unknown) => (await traceJobs(executor.events, unknown))(),
     connectCluster: async (unknown) => (await connectCluster(coord, { slotsMin: 0, ...unknown })).close(),
@@ -97,24 +98,23 @@ test("every function that takes options reports an unknown one once", async () =
   expect(await uncheckedOptions("runtime", calls, ["createHostedDriver", "HostedDriver.run", ...internal])).toEqual([]);
 });
 
-test("the names of piscina get a hint", async () => {
-  const warnings = await collectWarnings(() => createExecutor({ maxThreads: 1 } as object).close());
-  expect(warnings).toEqual([expect.stringContaining("createExecutor has no option maxThreads (use threads)")]);
+test("functions and the methods of an executor reject a surplus argument", async () => {
+  await using executor = createInProcessExecutor();
+  const owners = { "": { ...runtime, ...clusters }, Submitter: executor };
+  // Functions call these on their threads.
+  expect(await uncheckedArguments("runtime", owners, /^(callSignal|reportProgress|move|transfer)$/)).toEqual([]);
 });
 
-test("a bare number after the function of map gets the hint concurrency", async () => {
+test.each<[string, (executor: Executor) => unknown]>([
+  ["createExecutor has no option maxThreads (use threads)", () => createExecutor({ maxThreads: 1 } as object)],
+  ["did you mean { concurrency: … }?", (executor) => executor.map([], ignore, 2 as never)],
+  ['threads must be an integer from 0 to 1024, got "1"', () => createExecutor({ threads: "1" as never })],
+  [
+    "startMaster: onEvent must be a function, got an object",
+    () => startMaster({ coord: "127.0.0.1:1", onEvent: console as never }),
+  ],
+  ["env cannot change TZ", () => createExecutor({ env: { TZ: "Pacific/Chatham" } })],
+])("a mistake is an error: %s", async (message, action) => {
   await using executor = createExecutor(null as never);
-  const warnings = await collectWarnings(() => executor.map([], ignore, 2 as never));
-  expect(warnings).toEqual([expect.stringContaining("did you mean { concurrency: … }?")]);
-});
-
-test("an invalid number of threads is shown in quotes under the caller's name for it", () => {
-  expect(() => createExecutor({ threads: "1" as never })).toThrow('threads must be an integer from 0 to 1024, got "1"');
-});
-
-test("an onEvent that is not a function causes a warning and is not called", async () => {
-  await using server = await startServer();
-  const options = { coord: server.connectString, onEvent: console as never };
-  const warnings = await collectWarnings(async () => (await startMaster(options)).close());
-  expect(warnings).toEqual([expect.stringContaining("startMaster: onEvent must be a function, got an object")]);
+  await expect((async () => action(executor))()).rejects.toThrow(message);
 });

@@ -1,12 +1,12 @@
 import { nearestName } from "./nearest-name.ts";
 import { showValue } from "./show-value.ts";
-import { warnOnce } from "./warnings.ts";
 
 /** The events of an emitter. The compiler rejects a list that lacks one. */
 export interface EventNames<Events> {
-  /** Names the emitter in warnings, such as "a session". */
+  /** Names the emitter in errors, such as "a session". */
   readonly owner: string;
   readonly names: Readonly<Record<keyof Events, true>>;
+  readonly toError: (message: string) => Error;
 }
 
 /** The part of an emitter that registers listeners, with any types of events. */
@@ -35,7 +35,7 @@ export function runGuarded(run: () => void): void {
 
 /**
  * Isolates the listeners of a new emitter from each other. If one throws, the others still get the event, and `emit`
- * returns normally. A listener for an event that does not exist causes a warning. `onAdd` runs before each listener is
+ * returns normally. A listener for an event that does not exist is an error. `onAdd` runs before each listener is
  * added.
  */
 export function guardListeners<Emitter extends Registry, Events>(
@@ -70,14 +70,11 @@ export function guardListeners<Emitter extends Registry, Events>(
   return emitter;
 }
 
-function checkEvent<Events>(event: unknown, { owner, names }: EventNames<Events>): void {
+function checkEvent<Events>(event: unknown, { owner, names, toError }: EventNames<Events>): void {
   // `once` and `on` of node:events also listen to "error".
   if (event === "error" || Object.hasOwn(names, String(event))) return;
   const known = Object.keys(names);
   const nearest = nearestName(String(event), known);
   const hint = nearest === undefined ? "" : ` (did you mean ${nearest}?)`;
-  warnOnce(
-    "TUTTI_IGNORED_OPTION",
-    `${owner} has no event ${showValue(event)}${hint}, so its listener never runs; it has ${known.join(", ")}`,
-  );
+  throw toError(`${owner} has no event ${showValue(event)}${hint}; it has ${known.join(", ")}`);
 }

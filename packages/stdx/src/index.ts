@@ -2,27 +2,20 @@ export { formatAddress, isLoopback, parseAddress, withoutBrackets, type HostPort
 export { alignColumns } from "./align-columns.ts";
 export { assert, InvariantError } from "./assert.ts";
 export { BuilderStep } from "./builder-step.ts";
-export { checkFlag } from "./check-flag.ts";
-export { checkOptions, type ForeignOption, type OptionNames, type OptionRules } from "./check-options.ts";
+export { callChecks, type CallChecks } from "./call-checks.ts";
+export { isFromIteration } from "./check-arguments.ts";
+export { type ForeignOption, type OptionNames, type OptionRules } from "./check-options.ts";
 export { ChurningMap } from "./churning-map.ts";
 export { copyBytes } from "./copy-bytes.ts";
 export { pause, startDeadline, timerMsMax } from "./deadline.ts";
 export { guardListeners, runGuarded, type EventNames } from "./guard-listeners.ts";
 export { inParallel } from "./in-parallel.ts";
 export { isError, messageOf } from "./is-error.ts";
+export { checkNumber, kinds, problemsOfValues, type Kind } from "./kinds.ts";
 export { deadlineSignal, linkSignals, type LinkedSignal } from "./linked-signal.ts";
-export {
-  checkLoggerMethods,
-  guardLogger,
-  lineLogger,
-  logWarnings,
-  warnLate,
-  withLogger,
-  type LineLoggerOptions,
-} from "./logger.ts";
+export { guardLogger, lineLogger, logWarnings, warnLate, withLogger, type LineLoggerOptions } from "./logger.ts";
 export { createMutex, type Mutex } from "./mutex.ts";
-export { editDistance } from "./nearest-name.ts";
-export { checkNumber, kinds, problemsOfNumbers, type NumberKind } from "./number-kinds.ts";
+export { editDistance, nearestName } from "./nearest-name.ts";
 export { offAbort, onAbort } from "./on-abort.ts";
 export { createPrng, mixSeed, type Prng } from "./prng.ts";
 export { processClock, type ProcessClock } from "./process-clock.ts";
@@ -44,6 +37,5 @@ export {
   type WarningSink,
 } from "./warnings.ts";
 export { whenUnreachable } from "./when-unreachable.ts";
-export { withValidCallback } from "./with-valid-callback.ts";
 export { withoutCode } from "./without-code.ts";
 export { isOutOfSpace } from "./is-out-of-space.ts";

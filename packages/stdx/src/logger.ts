@@ -1,28 +1,23 @@
 import { runGuarded } from "./guard-listeners.ts";
+import { logLevels } from "./log-levels.ts";
 import { showValue } from "./show-value.ts";
 import {
   currentWarningSink,
   emitWarning,
   raiseWarning,
-  warnOnce,
   withWarningSink,
   type Warning,
   type WarningCode,
   type WarningSink,
 } from "./warnings.ts";
 
-/** Levels from the most to the least detailed. */
-const levels = ["debug", "info", "warn", "error"] as const;
-
-type LogLevel = (typeof levels)[number];
+type LogLevel = (typeof logLevels)[number];
 /** Each package that takes a logger documents this type as its own. */
 export type Logger = Readonly<Record<LogLevel, (message: string) => void>>;
 
-/** Wraps a logger, so that its exceptions do not reach the caller. Drops messages for which it has no method. */
+/** Wraps a logger, so that its exceptions do not reach the caller. */
 export function guardLogger(logger: Logger): Logger {
-  const guard = (level: LogLevel) => (message: string) => {
-    if (typeof logger[level] === "function") runGuarded(() => logger[level](message));
-  };
+  const guard = (level: LogLevel) => (message: string) => runGuarded(() => logger[level](message));
   return { debug: guard("debug"), info: guard("info"), warn: guard("warn"), error: guard("error") };
 }
 
@@ -78,23 +73,6 @@ export function warnLate(
   logWarnings(logger)?.(warning);
 }
 
-/**
- * Throws if a logger lacks the method `required`, which `caller` always calls. Warns if it lacks only other methods.
- */
-export function checkLoggerMethods(
-  caller: string,
-  logger: Logger | undefined,
-  { required, toError }: { readonly required?: LogLevel; readonly toError: (message: string) => Error },
-): void {
-  if (!logger) return;
-  const missing = levels.filter((level) => typeof logger[level] !== "function");
-  if (missing.length === 0) return;
-  const rule = `logger must have the methods ${levels.join(", ")}, as console does`;
-  const message = `${caller}: ${rule}, got ${showValue(logger)} without ${missing.join(", ")}`;
-  if (required !== undefined && missing.includes(required)) throw toError(message);
-  warnOnce("TUTTI_IGNORED_OPTION", `${message}; those messages are dropped`);
-}
-
 export interface LineLoggerOptions {
   /** Least important level that is written, default `info`. */
   readonly level?: string | undefined;
@@ -107,11 +85,11 @@ export interface LineLoggerOptions {
 /** Creates the logger of a command. It writes one line for each message, with its time and level. */
 export function lineLogger(options: LineLoggerOptions, toError: (message: string) => Error): Logger {
   const { level: levelMin = "info", format = "text", write, now = () => new Date() } = options;
-  const rankMin = (levels as readonly string[]).indexOf(levelMin);
-  if (rankMin < 0) throw toError(`--log-level must be one of ${levels.join(", ")}, got ${levelMin}`);
+  const rankMin = (logLevels as readonly string[]).indexOf(levelMin);
+  if (rankMin < 0) throw toError(`--log-level must be one of ${logLevels.join(", ")}, got ${levelMin}`);
   if (format !== "text" && format !== "json") throw toError(`--log-format must be text or json, got ${format}`);
   const log = (level: LogLevel) => (message: string) => {
-    if (levels.indexOf(level) < rankMin) return;
+    if (logLevels.indexOf(level) < rankMin) return;
     const time = now().toISOString();
     if (format === "json") write(`${JSON.stringify({ time, level, message })}\n`);
     else write(`${time} ${level.toUpperCase().padEnd(5)} ${message}\n`);

@@ -1,58 +1,48 @@
-import { collectWarnings } from "@tutti/testkit";
 import { expect, test } from "vitest";
-import { checkOptions, type OptionRules, showValue } from "../src/index.ts";
-import { nearestName } from "../src/nearest-name.ts";
+import { callChecks, kinds, nearestName, type OptionRules, showValue } from "../src/index.ts";
 
 interface Options {
   readonly size?: number;
   readonly color?: string;
   readonly signal?: AbortSignal;
 }
-const names = { size: true, color: true, signal: true };
+const names = { size: true, color: true, signal: kinds.signal };
 const rules: OptionRules<Options> = {
-  toError: (message) => new RangeError(message),
-  foreign: { width: { use: "size", isHarmful: (value) => value !== 1 }, gloss: { remedy: "call polish" } },
+  foreign: { width: { use: "size" }, gloss: { remedy: "call polish" } },
   bare: "size",
 };
-const check = (caller: string, options: unknown, given = rules) =>
-  collectWarnings(() => checkOptions(caller, options as Options, names, given));
+const { checkOptions, checkArguments, checkMethods } = callChecks((message) => new RangeError(message));
+const paint = (options: unknown) => () => checkOptions("paint", options as Options, names, rules);
 
-test("unknown options cause one warning that names the nearest option, also in a loop", async () => {
-  expect(await check("paint", { size: 1, colour: "red", weight: 2, gloss: true })).toEqual([
-    "paint has no option colour (did you mean color?) or gloss (call polish) or weight; it has size, color, signal",
-  ]);
-  expect(await check("paint", { colour: "blue", weight: 3, gloss: false })).toEqual([]);
-});
-
-test("known, undefined and inherited options cause no warning", async () => {
-  for (const options of [undefined, null, {}, { size: 1 }, { weight: undefined }, Object.create({ weight: 1 })])
-    expect(await check("quiet", options)).toEqual([]);
-});
-
-test("an option named like a member of Object is unknown", async () => {
-  expect(await check("inherit", { constructor: 1 })).toEqual([expect.stringContaining("has no option constructor;")]);
-});
-
-test("a foreign option throws only if ignoring it does harm", async () => {
-  await expect(check("draw", { width: 2, weight: 1 })).rejects.toThrow(
-    new RangeError("draw has no option width (use size); it has size, color, signal"),
+test("one error names all unknown options, and the nearest right ones", () => {
+  expect(paint({ size: 1, colour: "red", weight: null, gloss: true })).toThrow(
+    new RangeError(
+      "paint has no option colour (did you mean color?) or gloss (call polish) or weight; it has size, color, signal",
+    ),
   );
-  expect(await check("drawDefault", { width: 1 })).toHaveLength(1);
-  expect(await check("drawBoth", { width: 2, size: 2 })).toHaveLength(1);
 });
 
-test("a strict function throws for every unknown option", async () => {
-  await expect(check("read", { weight: 1 }, { ...rules, isStrict: true })).rejects.toThrow("read has no option weight");
+test("known, undefined and inherited options are no mistake", () => {
+  for (const options of [undefined, null, {}, { size: 1 }, { weight: undefined }, Object.create({ weight: 1 })])
+    expect(paint(options)).not.toThrow();
+});
+
+test("an option named like a member of Object is unknown", () => {
+  expect(paint({ constructor: 1 })).toThrow("has no option constructor;");
+});
+
+test("a foreign option gets its hint regardless of case, underscores and typos", () => {
+  for (const name of ["width", "WID_TH", "widht"]) expect(paint({ [name]: 2 })).toThrow(`${name} (use size)`);
 });
 
 test.each([
-  [4, "a number, because its options must be an object; did you mean { size: … }?"],
-  ["secret", "a string, because"],
-  [[1], "an array, because"],
-  [new Map(), "a Map, because"],
-  [AbortSignal.abort(), "an AbortSignal, because its options must be an object; did you mean { signal: … }?"],
-])("%o in place of options causes a warning", async (value, text) => {
-  expect(await check("bare", value)).toEqual([expect.stringContaining(`bare ignores ${text}`)]);
+  [4, "a number; did you mean { size: … }?"],
+  ["secret", "a string;"],
+  [[1], "an array;"],
+  [new Map(), "a Map;"],
+  [AbortSignal.abort(), "an AbortSignal; did you mean { signal: … }?"],
+])("%o in place of options is an error", (value, text) => {
+  expect(paint(value)).toThrow(`paint: the options must be an object, got ${text}`);
 });
 
 test.each([
@@ -71,14 +61,27 @@ test.each([
   expect(nearestName(given, known)).toBe(expected);
 });
 
-test("a foreign option throws regardless of case and underscores, but not if it is misspelled or null", async () => {
-  await expect(check("snake", { WID_TH: 2 })).rejects.toThrow("WID_TH (use size)");
-  expect(await check("typo", { widht: 2 })).toEqual([expect.stringContaining("widht (use size)")]);
-  expect(await check("absent", { width: null })).toHaveLength(1);
+test("a hint does not suggest an option that is set", () => {
+  expect(paint({ size: 1, sizes: 2 })).toThrow("paint has no option sizes; it has size, color, signal");
 });
 
-test("a hint does not suggest an option that is set", async () => {
-  expect(await check("both", { size: 1, sizes: 2 })).toEqual(["both has no option sizes; it has size, color, signal"]);
+test("a surplus argument is an error, unless it is undefined or comes from an iteration", () => {
+  const paintAll = (...args: unknown[]) => checkArguments("paintAll", args, 1);
+  expect(() => paintAll("wall", "door", undefined)).toThrow(new RangeError("paintAll takes 1 argument, got 2"));
+  expect(() => paintAll("wall", 0, ["door"])).toThrow("got 3");
+  expect(() => paintAll("wall", () => {})).toThrow("it takes no callback there");
+  paintAll("wall", undefined);
+  for (const walls of [["wall", "door"], new Set(["wall"]), new Map([[1, "wall"]])]) walls.forEach(paintAll);
+});
+
+test("a method that is the callback of map does not take the index for its options", () => {
+  const brush = checkMethods("brush", { paint: (wall: string, options?: unknown) => [wall, options] });
+  expect(["wall", "door"].map(brush.paint)).toEqual([
+    ["wall", undefined],
+    ["door", undefined],
+  ]);
+  expect(brush.paint("wall", 1)).toEqual(["wall", 1]);
+  expect(() => Reflect.apply(brush.paint, brush, ["wall", {}, 1])).toThrow("brush.paint takes 2 arguments, got 3");
 });
 
 test("values that look like a number are shown with their type", () => {

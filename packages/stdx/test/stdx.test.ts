@@ -135,7 +135,10 @@ test("deleted entries of a churning map do not move to the old generation", () =
 
 test("a listener that throws does not stop the others, and its error is not lost", async () => {
   using uncaught = collectUncaughtErrors();
-  const emitter = guardListeners(new EventEmitter(), { owner: "a test", names: { event: true } });
+  const emitter = guardListeners(new EventEmitter(), { owner: "a test", names: { event: true }, toError: Error });
+  expect(() => emitter.on("events", () => {})).toThrow(
+    'a test has no event "events" (did you mean event?); it has event',
+  );
   const received: string[] = [];
   const error = new Error("a mistake of the user");
   const broken = (): void => {

@@ -1,5 +1,4 @@
-import { readFileSync } from "node:fs";
-import { collectWarnings } from "./collect-warnings.ts";
+import { apiMembers, errorOf } from "./api-members.ts";
 
 /** Calls a public function with valid arguments, and with `unknown` spread into its options. */
 export type CallWithOptions = (unknown: object) => unknown;
@@ -10,20 +9,13 @@ const optionsParameter =
 
 /** Returns the functions in `api/<packageName>.md` that take options, as `openTopics` or `Topic.read`. */
 export function functionsWithOptions(packageName: string): string[] {
-  const report = readFileSync(new URL(`../../../api/${packageName}.md`, import.meta.url), "utf8");
-  const found = new Set<string>();
-  let owner = "";
-  for (const line of report.split("\n")) {
-    owner = /^(?:interface|class) (\w+)/.exec(line)?.[1] ?? owner;
-    const [, indent, name, type = ""] = /^(?:function |const |(  )(?:readonly )?)(\w+)\??: (.*)/.exec(line) ?? [];
-    if (optionsParameter.test(type)) found.add(indent === undefined ? name! : `${owner}.${name}`);
-  }
-  return [...found];
+  const members = apiMembers(packageName).filter(({ type }) => optionsParameter.test(type));
+  return [...new Set(members.map(({ fullName }) => fullName))];
 }
 
 /**
  * Calls each function of a package that takes options, with one that it does not have. Returns a line for each function
- * that does not report it in exactly one warning or error, or that `calls` lacks.
+ * that does not reject it, or that `calls` lacks.
  * `implementedByUsers` names members that Tutti calls and does not implement.
  */
 export async function uncheckedOptions(
@@ -35,19 +27,9 @@ export async function uncheckedOptions(
   const problems = names
     .filter((name) => !Object.hasOwn(calls, name))
     .map((name) => `${name}: has no call in this test`);
-  for (const [index, [name, call]] of Object.entries(calls).entries()) {
-    const option = `unknown${index}Of${packageName}`;
-    const errors: string[] = [];
-    const warnings = await collectWarnings(async () => {
-      try {
-        await call({ [option]: 1 });
-      } catch (error) {
-        errors.push(String(error));
-      }
-    });
-    const reports = [...warnings, ...errors];
-    if (reports.length !== 1 || !reports[0]!.includes(option))
-      problems.push(`${name}: must report ${option} once, got ${JSON.stringify(reports)}`);
+  for (const [name, call] of Object.entries(calls)) {
+    const message = await errorOf(() => call({ unheardOf: 1 }));
+    if (!message.includes("unheardOf")) problems.push(`${name}: must reject an unknown option, got ${message}`);
   }
   return problems;
 }

@@ -220,3 +220,7 @@ export function abortedError(signal: AbortSignal): TopicsError {
 export function hasCode(thrown: unknown, code: TopicsErrorCode): boolean {
   return thrown instanceof TopicsError && thrown.code === code;
 }
+
+export function invalidOptions(message: string): TopicsError {
+  return new TopicsError("invalid-options", message);
+}

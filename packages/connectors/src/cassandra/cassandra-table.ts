@@ -1,4 +1,5 @@
 import type { TableSink, TableSource } from "@tutti/dataset";
+import { checkArguments } from "../shared/check-store-options.ts";
 import { checkCassandraOptions, type CassandraOptions } from "./cassandra-options.ts";
 import { openTable } from "./open-table.ts";
 import type { CassandraSplit } from "./read-split.ts";
@@ -23,6 +24,7 @@ export interface CassandraTable extends TableSource<CassandraSplit>, TableSink<C
  * ```
  */
 export function cassandraTable(options: CassandraOptions): CassandraTable {
+  checkArguments("cassandraTable", arguments, 1);
   const checked = checkCassandraOptions(options);
   const table: CassandraTable = {
     name: checked.name,

@@ -1,6 +1,6 @@
 import type { WriteJob } from "@tutti/dataset";
-import { checkNumber, kinds, type OptionNames, showValue, warnOnce } from "@tutti/stdx";
-import { checkColumnNames, checkFlags, checkStoreOptions, invalidArgument } from "../shared/check-store-options.ts";
+import { checkNumber, kinds, type OptionNames, showValue } from "@tutti/stdx";
+import { checkColumnNames, checkStoreOptions, invalidArgument } from "../shared/check-store-options.ts";
 import { checkConfiguration } from "./operations/check-operations.ts";
 
 /** Options for the reads, the writes and the streams of a table. */
@@ -57,15 +57,15 @@ export interface DeltaOptions {
 const names: OptionNames<DeltaOptions> = {
   version: kinds.count(),
   timestamp: true,
-  mergeSchema: true,
-  overwriteSchema: true,
+  mergeSchema: kinds.flag,
+  overwriteSchema: kinds.flag,
   initialProperties: true,
   replaceWhere: true,
   partitionOverwriteMode: true,
   upsertKey: true,
   uniqueKey: true,
   startingVersion: true,
-  skipChangeCommits: true,
+  skipChangeCommits: kinds.flag,
   filesPerBatch: kinds.count(1),
   operation: true,
 };
@@ -87,7 +87,6 @@ export function checkDeltaOptions(options: DeltaOptions): void {
   if (startingVersion !== undefined && startingVersion !== "latest")
     checkNumber("startingVersion", startingVersion, kinds.count(), reject);
   if (version !== undefined && timestamp !== undefined) throw reject("version and timestamp cannot be used together");
-  checkFlags("deltaTable", { mergeSchema, overwriteSchema, skipChangeCommits });
   checkConfiguration("deltaTable", options.initialProperties ?? {});
   checkColumnNames("deltaTable: upsertKey", upsertKey);
   checkColumnNames("deltaTable: uniqueKey", uniqueKey);
@@ -113,23 +112,18 @@ export function checkLatest({ version, timestamp }: DeltaOptions): void {
     );
 }
 
-export function warnOfStreamOptions({ startingVersion }: DeltaOptions): void {
+export function checkBatchRead({ startingVersion }: DeltaOptions): void {
   if (startingVersion !== undefined)
-    warnOnce("TUTTI_IGNORED_OPTION", "deltaTable: read.from ignores startingVersion, which applies only to streams");
+    throw invalidArgument("deltaTable: startingVersion applies only to streams; to read an earlier state, use version");
 }
 
-/** Reports the options that do not fit the mode of a write. */
-export function checkMode(root: string, mode: WriteJob["mode"], options: DeltaOptions): void {
-  const { overwriteSchema, replaceWhere, partitionOverwriteMode, upsertKey, uniqueKey } = options;
+/** Throws for options that do not fit the mode of a write. */
+export function checkMode(mode: WriteJob["mode"], options: DeltaOptions): void {
+  const { overwriteSchema, replaceWhere, partitionOverwriteMode, uniqueKey } = options;
   const isDynamic = partitionOverwriteMode === "dynamic";
   for (const [name, isSet] of Object.entries({ overwriteSchema, replaceWhere, partitionOverwriteMode: isDynamic }))
     if (isSet && mode !== "overwrite")
       throw invalidArgument(`deltaTable: ${name} requires the mode overwrite, got ${mode}`);
   if (uniqueKey !== undefined && mode === "overwrite")
     throw invalidArgument("deltaTable: uniqueKey cannot be used with the mode overwrite; call dropDuplicates instead");
-  if (upsertKey !== undefined && mode === "overwrite")
-    warnOnce(
-      "TUTTI_IGNORED_OPTION",
-      `${root}: an overwrite ignores upsertKey, and replaces all rows; to upsert, use the mode append`,
-    );
 }

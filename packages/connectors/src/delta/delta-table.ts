@@ -1,7 +1,7 @@
 import path from "node:path";
 import type { TableSink, TableSource } from "@tutti/dataset";
-import { showValue } from "@tutti/stdx";
-import { invalidArgument } from "../shared/check-store-options.ts";
+import { isFromIteration, showValue } from "@tutti/stdx";
+import { checkArguments, checkUpsertMode, invalidArgument } from "../shared/check-store-options.ts";
 import { timeMsOf } from "../shared/time-ms-of.ts";
 import { beginWrite } from "./operations/begin-write.ts";
 import { createDeltaLog } from "./log/delta-log.ts";
@@ -9,7 +9,7 @@ import { readDetail, type DeltaDetail } from "./log/detail.ts";
 import { readHistory, type DeltaHistoryEntry, type DeltaHistoryOptions } from "./log/history.ts";
 import { openTable } from "./open-table.ts";
 import { createOperations, type DeltaOperations } from "./delta-operations.ts";
-import { checkDeltaOptions, checkLatest, checkMode, warnOfStreamOptions, type DeltaOptions } from "./delta-options.ts";
+import { checkDeltaOptions, checkLatest, checkMode, checkBatchRead, type DeltaOptions } from "./delta-options.ts";
 import { describeToSpark } from "./spark/describe-to-spark.ts";
 import { keptBatches, warnOfRestore, type KeptBatches } from "./streams/stream-batches.ts";
 import { DeltaStream } from "./streams/table-stream.ts";
@@ -39,6 +39,8 @@ export interface DeltaTable extends TableSource, TableSink, DeltaOperations {
  * ```
  */
 export function deltaTable(directory: string, options: DeltaOptions = {}): DeltaTable {
+  checkArguments("deltaTable", arguments, 2);
+  if (isFromIteration(arguments)) options = {};
   if (typeof directory !== "string" || directory === "")
     throw invalidArgument(`deltaTable: the directory must be a non-empty string, got ${showValue(directory)}`);
   checkDeltaOptions(options);
@@ -65,7 +67,7 @@ export function deltaTable(directory: string, options: DeltaOptions = {}): Delta
     },
     isUpsert: options.upsertKey !== undefined,
     open({ signal }) {
-      warnOfStreamOptions(options);
+      checkBatchRead(options);
       return openTable(log, { version, timeMs, signal });
     },
     stream() {
@@ -84,7 +86,8 @@ export function deltaTable(directory: string, options: DeltaOptions = {}): Delta
     async begin(job) {
       checkLatest(options);
       const { stream, mode, signal } = job;
-      checkMode(root, mode, options);
+      checkMode(mode, options);
+      checkUpsertMode("deltaTable", job, options.upsertKey);
       const base = await log.latest(signal);
       if (stream !== undefined) {
         const kept = await keptBatches(base, { root, signal, queryId: stream.queryId });

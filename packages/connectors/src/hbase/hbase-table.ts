@@ -1,4 +1,5 @@
 import type { TableSink, TableSource } from "@tutti/dataset";
+import { checkArguments } from "../shared/check-store-options.ts";
 import { checkHBaseOptions, type HBaseOptions, type MappedTable } from "./hbase-options.ts";
 import { openTable, type HBaseSplit } from "./read-rows.ts";
 import { beginWrite } from "./write-rows.ts";
@@ -22,6 +23,7 @@ export interface HBaseTable extends TableSource<HBaseSplit>, TableSink<MappedTab
  * ```
  */
 export function hbaseTable(options: HBaseOptions): HBaseTable {
+  checkArguments("hbaseTable", arguments, 1);
   const table = checkHBaseOptions(options);
   return {
     name: table.name,

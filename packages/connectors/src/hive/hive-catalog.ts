@@ -1,6 +1,6 @@
 import type { TableCatalog, TableSource } from "@tutti/dataset";
 import { showValue } from "@tutti/stdx";
-import { checkStoreOptions, invalidArgument } from "../shared/check-store-options.ts";
+import { checkArguments, checkStoreOptions, invalidArgument } from "../shared/check-store-options.ts";
 import { parseAddress, type Address } from "../shared/open-socket.ts";
 import { reconnectMsOf, type ReconnectOptions } from "../shared/with-retries.ts";
 import { openTable } from "./open-table.ts";
@@ -38,12 +38,14 @@ const defaultPort = 9083;
  * ```
  */
 export function hiveCatalog(options: HiveCatalogOptions): TableCatalog {
+  checkArguments("hiveCatalog", arguments, 1);
   checkStoreOptions("hiveCatalog", options, { names, foreign });
   return catalogOf("hiveCatalog", options);
 }
 
 /** Describes one table of a Hive metastore as a source for `read.from`, without connecting. */
 export function hiveTable(options: HiveTableOptions): TableSource {
+  checkArguments("hiveTable", arguments, 1);
   checkStoreOptions("hiveTable", options, { names: { ...names, table: true }, foreign });
   const { table } = options;
   const source = catalogOf("hiveTable", options).table(typeof table === "string" ? table.split(".") : []);

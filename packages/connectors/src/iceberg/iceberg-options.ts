@@ -1,4 +1,4 @@
-import { showValue } from "@tutti/stdx";
+import { kinds, showValue } from "@tutti/stdx";
 import { checkStoreOptions, invalidArgument } from "../shared/check-store-options.ts";
 import { timeMsOf } from "../shared/time-ms-of.ts";
 import type { ReconnectOptions } from "../shared/with-retries.ts";
@@ -75,7 +75,7 @@ const loginNames = {
   scope: true,
   headers: true,
   sigv4: true,
-  vendedCredentials: true,
+  vendedCredentials: kinds.flag,
 } as const;
 const catalogNames = { url: true, table: true, warehouse: true, reconnectMs: true, ...loginNames } as const;
 const names = { path: true, ...catalogNames, ...versionNames } as const;
@@ -101,17 +101,12 @@ export function checkIcebergOptions(options: Partial<IcebergCatalogOptions & Ice
     scope,
     headers = {},
     sigv4 = false,
-    vendedCredentials = false,
     snapshotId,
     timestamp,
     ref,
   } = options;
   const given = (some: object): readonly string[] =>
     Object.keys(some).filter((name) => options[name as keyof typeof options] !== undefined);
-  demand(
-    typeof vendedCredentials === "boolean",
-    `vendedCredentials must be true or false, got ${showValue(vendedCredentials)}`,
-  );
   const signing = typeof sigv4 === "boolean" ? {} : sigv4;
   checkStoreOptions(`${caller}: sigv4`, signing, { names: { service: true, region: true } });
   const strings = {

@@ -1,6 +1,7 @@
 import path from "node:path";
 import type { TableSink, TableSource } from "@tutti/dataset";
-import { checkStoreOptions, invalidArgument } from "../shared/check-store-options.ts";
+import { kinds } from "@tutti/stdx";
+import { checkArguments, checkStoreOptions, invalidArgument } from "../shared/check-store-options.ts";
 import { notOnSpark } from "../shared/spark-errors.ts";
 import { checkIcebergOptions, type IcebergCatalogOptions, type IcebergPathOptions } from "./iceberg-options.ts";
 import { columnsOf } from "./iceberg-schema.ts";
@@ -53,6 +54,7 @@ export interface IcebergSnapshot {
  * a list, a map, or bytes that are not UTF-8.
  */
 export function icebergTable(options: IcebergCatalogOptions | IcebergPathOptions): IcebergTable {
+  checkArguments("icebergTable", arguments, 1);
   checkIcebergOptions(options);
   const own = { ...options } as IcebergCatalogOptions & Partial<IcebergPathOptions>;
   const source: MetadataSource = own.path === undefined ? new RestCatalog(own) : fileSource(own.path);
@@ -89,7 +91,7 @@ export function icebergTable(options: IcebergCatalogOptions | IcebergPathOptions
       };
     },
     async snapshots(call = {}) {
-      checkStoreOptions("snapshots", call, { names: { signal: true } });
+      checkStoreOptions("snapshots", call, { names: { signal: kinds.signal } });
       const { snapshots = [] } = await source.load(call.signal);
       return snapshots
         .toSorted((left, right) => left["timestamp-ms"] - right["timestamp-ms"])

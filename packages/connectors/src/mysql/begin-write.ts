@@ -1,5 +1,6 @@
 import { hash } from "node:crypto";
 import type { Row, RowWrite, WriteJob } from "@tutti/dataset";
+import { checkUpsertMode } from "../shared/check-store-options.ts";
 import { checkWriteJob, hasRowsToWrite, keyNamesOf, matchColumn, repeatedKey } from "../shared/database-writes.ts";
 import { RowSpool } from "../shared/row-spool.ts";
 import { checkTarget } from "./check-target.ts";
@@ -48,6 +49,7 @@ export async function beginWrite(
 async function planWrite(session: Session, options: CheckedOptions, job: WriteJob): Promise<PlannedWrite | undefined> {
   const { name, table, server, upsertKey } = options;
   checkWriteJob("mysqlTable", table, job);
+  checkUpsertMode("mysqlTable", job, upsertKey);
   const exists = (await statusOf(session, table)) !== undefined;
   if (!(await hasRowsToWrite(job, { name, exists, lastBatchOf: (id) => lastBatchOf(session, table, id) })))
     return undefined;

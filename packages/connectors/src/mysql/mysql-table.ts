@@ -1,4 +1,5 @@
 import type { TableSink, TableSource } from "@tutti/dataset";
+import { checkArguments } from "../shared/check-store-options.ts";
 import { batchOfMissingTable } from "../shared/is-batch-written.ts";
 import { beginWrite } from "./begin-write.ts";
 import { statusOf } from "./column-types.ts";
@@ -42,6 +43,7 @@ export interface MysqlTable extends TableSource<string>, TableSink<undefined, st
  * - Reads for `cache()`, asynchronous steps and RDDs take that checksum, too, so the server runs their query twice.
  */
 export function mysqlTable(options: MysqlOptions): MysqlTable {
+  checkArguments("mysqlTable", arguments, 1);
   const checked = checkMysqlOptions(options);
   const { name, table, server } = checked;
   const lastBatch = async (queryId?: string): Promise<number | undefined> =>

@@ -1,5 +1,5 @@
 import type { RowWrite, WriteJob } from "@tutti/dataset";
-import { invalidArgument } from "../shared/check-store-options.ts";
+import { checkUpsertMode, invalidArgument } from "../shared/check-store-options.ts";
 import { checkWriteJob, hasRowsToWrite, keyNamesOf, matchColumn } from "../shared/database-writes.ts";
 import { batchOfMissingTable } from "../shared/is-batch-written.ts";
 import { columnsOfRelation, findRelation, relationsBelow, type Relation } from "./catalog.ts";
@@ -45,6 +45,7 @@ type PreparedWrite = PlannedWrite & { readonly changedOids: readonly number[] };
 /** undefined: there is nothing to write. */
 export async function prepareWrite(options: CheckedOptions, job: WriteJob): Promise<PreparedWrite | undefined> {
   checkWriteJob("postgresTable", options.table, job);
+  checkUpsertMode("postgresTable", job, options.upsertKey);
   return await withSession(accessOf(options, job.signal), (session) => planWrite(session, options, job));
 }
 

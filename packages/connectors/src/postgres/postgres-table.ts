@@ -1,4 +1,5 @@
 import type { TableSink, TableSource } from "@tutti/dataset";
+import { checkArguments } from "../shared/check-store-options.ts";
 import { beginWrite, readLastBatch } from "./begin-write.ts";
 import { openTable } from "./open-table.ts";
 import { checkPostgresOptions, type PostgresOptions } from "./postgres-options.ts";
@@ -27,6 +28,7 @@ export interface PostgresTable extends TableSource<PostgresSplit>, TableSink<Sta
  * ```
  */
 export function postgresTable(options: PostgresOptions): PostgresTable {
+  checkArguments("postgresTable", arguments, 1);
   const checked = checkPostgresOptions(options);
   const table: PostgresTable = {
     name: checked.name,

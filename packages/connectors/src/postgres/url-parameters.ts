@@ -1,4 +1,4 @@
-import { warnOnce } from "@tutti/stdx";
+import { nearestName } from "@tutti/stdx";
 import { invalidArgument } from "../shared/check-store-options.ts";
 
 /** The parameters that `pg` applies. It ignores all others. */
@@ -8,10 +8,15 @@ const appliedNames: ReadonlySet<string> = new Set([
   ..."statement_timeout lock_timeout idle_in_transaction_session_timeout query_timeout".split(" "),
 ]);
 
-/**
- * Parameters of libpq, JDBC and Prisma that select the server or the table, or protect the connection. The others only
- * cause a warning.
- */
+/** Parameters that only tune libpq, JDBC, Prisma or a hosted pooler. Users paste them with their URLs. */
+const tuningNames: ReadonlySet<string> = new Set([
+  ..."connect_timeout keepalives keepalives_idle keepalives_interval keepalives_count tcp_user_timeout".split(" "),
+  ..."ApplicationName connectTimeout loginTimeout socketTimeout tcpKeepAlive prepareThreshold".split(" "),
+  ..."defaultRowFetchSize reWriteBatchedInserts stringtype".split(" "),
+  ..."connection_limit pool_timeout socket_timeout statement_cache_size pgbouncer supa".split(" "),
+]);
+
+/** Parameters of libpq, JDBC and Prisma that select the server or the table, or protect the connection. */
 const remedies: readonly (readonly [name: RegExp, remedy: string])[] = [
   [/^(currentSchema|schema|search_path)$/i, "use schema.name in table, or options=-csearch_path%3Dname in the url"],
   [/^(dbname|database)$/i, "put the database in the path of the url"],
@@ -20,16 +25,16 @@ const remedies: readonly (readonly [name: RegExp, remedy: string])[] = [
 ];
 
 /**
- * Reports the parameters that the driver would ignore, and corrects `ssl=false` of JDBC, which it would take as true.
+ * Rejects the parameters that the driver would ignore, and corrects `ssl=false` of JDBC, which it would take as true.
  */
 export function checkUrlParameters(url: URL): void {
   for (const [name, value] of url.searchParams) {
     // Prisma adds this to every URL, and it is PostgreSQL's default.
-    if (appliedNames.has(name) || (name === "schema" && value === "public")) continue;
-    const problem = `postgresTable: the url parameter ${name} is not supported`;
-    const remedy = remedies.find(([pattern]) => pattern.test(name))?.[1];
-    if (remedy !== undefined) throw invalidArgument(`${problem}; ${remedy}`);
-    warnOnce("TUTTI_IGNORED_OPTION", `${problem}, and is ignored`);
+    if (appliedNames.has(name) || tuningNames.has(name) || (name === "schema" && value === "public")) continue;
+    const nearest = nearestName(name, [...appliedNames]);
+    const remedy =
+      remedies.find(([pattern]) => pattern.test(name))?.[1] ?? (nearest ? `did you mean ${nearest}?` : "remove it");
+    throw invalidArgument(`postgresTable: the url parameter ${name} is not supported; ${remedy}`);
   }
   const ssl = url.searchParams.get("ssl");
   if (ssl === "false") url.searchParams.set("ssl", "0");

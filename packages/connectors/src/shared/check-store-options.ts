@@ -1,9 +1,13 @@
-import { DatasetError } from "@tutti/dataset";
-import { checkOptions, showValue, type OptionNames, type OptionRules } from "@tutti/stdx";
+import { DatasetError, type WriteJob } from "@tutti/dataset";
+import { callChecks, showValue, type CallChecks, type OptionNames, type OptionRules } from "@tutti/stdx";
 
 export function invalidArgument(message: string): DatasetError {
   return new DatasetError("invalid-argument", message);
 }
+
+const checks: CallChecks = callChecks(invalidArgument);
+
+export const checkArguments: CallChecks["checkArguments"] = checks.checkArguments;
 
 /**
  * Throws unless the options are an object with only these names. An ignored option could select other rows or another
@@ -19,14 +23,7 @@ export function checkStoreOptions<Options extends object>(
     throw invalidArgument(
       `${caller}: the options must be an object with ${Object.keys(names).join(", ")}, got ${typeof options}`,
     );
-  checkOptions(caller, options, names, { ...rules, isStrict: true, toError: invalidArgument });
-}
-
-/** Throws unless each option is a boolean or undefined. */
-export function checkFlags(caller: string, flags: Readonly<Record<string, boolean | undefined>>): void {
-  for (const [name, flag] of Object.entries(flags))
-    if (flag !== undefined && typeof flag !== "boolean")
-      throw invalidArgument(`${caller}: ${name} must be a boolean, got ${showValue(flag)}`);
+  checks.checkOptions(caller, options, names, rules);
 }
 
 export function checkColumnNames(option: string, names: unknown): void {
@@ -36,4 +33,16 @@ export function checkColumnNames(option: string, names: unknown): void {
   )
     return;
   throw invalidArgument(`${option} must be a non-empty array of column names, got ${showValue(names)}`);
+}
+
+/** An overwrite deletes the rows that an upsert keeps. A stream in complete mode writes them again in each batch. */
+export function checkUpsertMode(
+  caller: string,
+  { mode, stream }: Pick<WriteJob, "mode"> & Partial<Pick<WriteJob, "stream">>,
+  upsertKey: readonly string[] = [],
+): void {
+  if (mode !== "overwrite" || stream !== undefined || upsertKey.length === 0) return;
+  throw invalidArgument(
+    `${caller}: upsertKey cannot be used with the mode overwrite, which replaces all rows; to upsert, use the mode append`,
+  );
 }

@@ -102,7 +102,7 @@ test.each([
   [{ password: "sesame" }, "password"],
   [{ branch: "a" }, "use ref"],
   [{ sigv4: { name: "glue" } }, "sigv4"],
-  [{ vendedCredentials: "yes" }, "true or false"],
+  [{ vendedCredentials: "yes" }, "must be a boolean"],
 ])("the options %o are rejected at once", (options, message) => {
   const create = (): unknown => icebergTable({ url: "http://localhost", table, ...options } as never);
   expect(create).toThrow(message);

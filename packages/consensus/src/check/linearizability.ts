@@ -1,4 +1,4 @@
-import { checkOptions } from "@tutti/stdx";
+import { checkOptions } from "../call-checks.ts";
 import { isFinished, type Model, type Operation } from "./history.ts";
 import { Search } from "./search.ts";
 

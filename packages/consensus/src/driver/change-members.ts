@@ -1,4 +1,5 @@
-import { checkOptions, showValue } from "@tutti/stdx";
+import { showValue } from "@tutti/stdx";
+import { checkOptions } from "../call-checks.ts";
 import { changeTo, type Configuration, type Members } from "../core/configuration.ts";
 import type { NodeId } from "../core/entry.ts";
 import type { MembershipView, Prepared } from "../core/replica-core.ts";

@@ -1,14 +1,20 @@
 // The public forms of the functions in `core/`. They warn about unknown options, which pure code may not do.
-import { checkOptions, type OptionNames } from "@tutti/stdx";
+import { kinds, type OptionNames } from "@tutti/stdx";
+import { checkArguments, checkOptions } from "../call-checks.ts";
 import { createDecree as createPureDecree, type Decree, type DecreeOptions } from "../core/decree/decree.ts";
 import { createProposer as createPureProposer, type Proposer, type ProposerOptions } from "../core/decree/proposer.ts";
 import type { ReplicaMessage } from "../core/messages.ts";
 import type { ReplicaCore } from "../core/replica-core.ts";
 import { createZabCore as createPureZabCore, type ZabCoreOptions } from "../core/zab/zab-core.ts";
-import { zabDefaults } from "../core/zab/zab-options.ts";
+import { zabNames } from "./protocol.ts";
 
-const decreeNames: OptionNames<DecreeOptions<unknown>> = { members: true, onEvent: true };
-const proposerNames: OptionNames<ProposerOptions<unknown>> = { id: true, quorum: true, round: true, onEvent: true };
+const decreeNames: OptionNames<DecreeOptions<unknown>> = { members: true, onEvent: kinds.callback };
+const proposerNames: OptionNames<ProposerOptions<unknown>> = {
+  id: true,
+  quorum: true,
+  round: true,
+  onEvent: kinds.callback,
+};
 const zabCoreNames: OptionNames<ZabCoreOptions> = { id: true, members: true, recovered: true, hooks: true, zab: true };
 
 /**
@@ -29,6 +35,7 @@ const zabCoreNames: OptionNames<ZabCoreOptions> = { id: true, members: true, rec
  */
 export function createDecree<Value>({ members, onEvent }: DecreeOptions<Value>): Decree<Value>;
 export function createDecree<Value>(options: DecreeOptions<Value>): Decree<Value> {
+  checkArguments("createDecree", arguments, 1);
   checkOptions("createDecree", options, decreeNames);
   return createPureDecree(options);
 }
@@ -58,6 +65,7 @@ export function createDecree<Value>(options: DecreeOptions<Value>): Decree<Value
  * ```
  */
 export function createProposer<Value>(options: ProposerOptions<Value>): Proposer<Value> {
+  checkArguments("createProposer", arguments, 1);
   checkOptions("createProposer", options, proposerNames);
   return createPureProposer(options);
 }
@@ -68,6 +76,6 @@ export function createProposer<Value>(options: ProposerOptions<Value>): Proposer
  */
 export function createZabCore(options: ZabCoreOptions): ReplicaCore<ReplicaMessage> {
   checkOptions("createZabCore", options, zabCoreNames);
-  checkOptions("createZabCore: zab", options.zab, zabDefaults);
+  checkOptions("createZabCore: zab", options.zab, zabNames);
   return createPureZabCore(options);
 }

@@ -1,14 +1,7 @@
-import {
-  checkLoggerMethods,
-  checkOptions,
-  kinds,
-  type OptionNames,
-  problemsOfNumbers,
-  showValue,
-  withLogger,
-} from "@tutti/stdx";
+import { kinds, type OptionNames, problemsOfValues, showValue, withLogger } from "@tutti/stdx";
+import { checkArguments, checkOptions } from "../call-checks.ts";
 import type { NodeId } from "../core/entry.ts";
-import { ConsensusError, invalidOptions } from "../consensus-error.ts";
+import { ConsensusError } from "../consensus-error.ts";
 import { resetMarkOn } from "../log/reset-mark.ts";
 import { checkCluster } from "../log/cluster-name.ts";
 import { openWal, type Wal, type WalOptions } from "../log/wal.ts";
@@ -44,18 +37,18 @@ const optionNames: OptionNames<ReplicaOptions> = {
   machine: true,
   storage: true,
   transport: true,
-  bootstrap: true,
+  bootstrap: kinds.flag,
   tickMs: true,
   snapshotEntries: true,
-  logger: true,
+  logger: kinds.logger,
   snapshotBytes: true,
-  snapshotBytesMin: true,
+  snapshotBytesMin: kinds.callback,
   requestBytesMax: true,
   segmentBytes: true,
   slowDiskMs: true,
   machineStallMs: true,
   addresses: true,
-  growsStandalone: true,
+  growsStandalone: kinds.flag,
   protocolMark: true,
   companion: true,
   clock: true,
@@ -167,14 +160,12 @@ const snapshotBytesDefault = 64 * 1024 * 1024;
  * ```
  */
 export async function openReplica(options: ReplicaOptions<AsyncMachine>): Promise<Replica> {
+  checkArguments("openReplica", arguments, 1);
   return await withLogger(options?.logger, () => checkAndOpen(options));
 }
 
 async function checkAndOpen(options: ReplicaOptions<AsyncMachine>): Promise<Replica> {
-  checkOptions("openReplica", options, optionNames, { flags: ["bootstrap"] });
-  checkLoggerMethods("openReplica", options?.logger, {
-    toError: invalidOptions,
-  });
+  checkOptions("openReplica", options, optionNames);
   const settings = parseOptions(options);
   try {
     const held = await holdDisk(options.storage);
@@ -292,12 +283,12 @@ async function completeIdentity(
 
 /** `parseOptions` checks these, so that one error has all problems. */
 const numberKinds = {
-  tickMs: kinds.lenient(kinds.positive),
-  slowDiskMs: kinds.lenient(kinds.positive),
-  machineStallMs: kinds.lenient(kinds.positive),
-  snapshotEntries: kinds.lenient(kinds.number(1)),
-  snapshotBytes: kinds.lenient(kinds.number(1)),
-  requestBytesMax: kinds.lenient(kinds.number(0)),
+  tickMs: kinds.positive,
+  slowDiskMs: kinds.positive,
+  machineStallMs: kinds.positive,
+  snapshotEntries: kinds.number(1),
+  snapshotBytes: kinds.number(1),
+  requestBytesMax: kinds.number(0),
 };
 
 function parseOptions(options: ReplicaOptions<AsyncMachine>): DriverSettings {
@@ -314,7 +305,7 @@ function parseOptions(options: ReplicaOptions<AsyncMachine>): DriverSettings {
   const all = [...members.voters, ...members.observers];
   problems.push(...problemsOfMembers(members, options.protocol.capabilities.memberMax));
   if (!all.includes(id)) problems.push(`id must be one of the members ${all.join(", ")}, got ${showValue(id)}`);
-  problems.push(...problemsOfNumbers(options, numberKinds));
+  problems.push(...problemsOfValues(options, numberKinds));
   if (options.machine.needsPrimaryOrder === true && !options.protocol.capabilities.primaryOrder) {
     problems.push(`the machine requires primary order, which ${options.protocol.name} does not provide`);
   }

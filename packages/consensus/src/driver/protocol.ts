@@ -1,4 +1,5 @@
-import { checkOptions, showValue } from "@tutti/stdx";
+import { kinds, showValue, type OptionNames } from "@tutti/stdx";
+import { checkArguments, checkOptions } from "../call-checks.ts";
 import type { ReplicaMessage } from "../core/messages.ts";
 import type { NodeId } from "../core/entry.ts";
 import type { Members } from "../core/configuration.ts";
@@ -48,6 +49,9 @@ export interface Protocol {
   create(context: ProtocolContext): ReplicaCore<ReplicaMessage>;
 }
 
+/** The names of the options. `parseSettings` checks their numbers. */
+export const zabNames: OptionNames<ZabOptions> = { ...zabDefaults, quorum: kinds.callback };
+
 /**
  * ZAB, the protocol of Apache ZooKeeper, with its own message format. Times are in ticks of the replica.
  *
@@ -58,7 +62,8 @@ export interface Protocol {
  * ```
  */
 export function zab(options: Partial<ZabOptions> = {}): Protocol {
-  checkOptions("zab", options, zabDefaults);
+  checkArguments("zab", arguments, 1);
+  checkOptions("zab", options, zabNames);
   const settings = parseSettings(options);
   return {
     name: "zab",
@@ -85,7 +90,8 @@ export function zab(options: Partial<ZabOptions> = {}): Protocol {
  * ```
  */
 export function paxos(options: Partial<ZabOptions> = {}): Protocol {
-  checkOptions("paxos", options, zabDefaults);
+  checkArguments("paxos", arguments, 1);
+  checkOptions("paxos", options, zabNames);
   const settings = parseSettings(options);
   return {
     name: "paxos",
@@ -115,7 +121,8 @@ export function paxos(options: Partial<ZabOptions> = {}): Protocol {
  * ```
  */
 export function slotPaxos(options: Partial<SlotPaxosOptions> = {}): Protocol {
-  checkOptions("slotPaxos", options, slotPaxosDefaults);
+  checkArguments("slotPaxos", arguments, 1);
+  checkOptions("slotPaxos", options, { ...slotPaxosDefaults, quorum: kinds.callback });
   const settings: SlotPaxosOptions = { ...slotPaxosDefaults, ...options };
   const problems = problemsOf(settings);
   if (problems.length > 0) throw new ConsensusError("invalid-options", problems.join("; "));

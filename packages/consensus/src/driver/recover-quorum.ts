@@ -1,4 +1,5 @@
-import { checkOptions, type OptionNames, warnLate } from "@tutti/stdx";
+import { kinds, type OptionNames, warnLate } from "@tutti/stdx";
+import { checkArguments, checkOptions } from "../call-checks.ts";
 import { ConsensusError } from "../consensus-error.ts";
 import { type AcceptedEntry, chosenBallot } from "../core/accepted-entry.ts";
 import type { Write } from "../core/effects.ts";
@@ -17,7 +18,12 @@ import { readDurableEnd } from "../history/identity-file.ts";
 import { encodeJson } from "../wire/json-bytes.ts";
 import { processClock } from "./process-clock.ts";
 
-const optionNames: OptionNames<RecoverQuorumOptions> = { id: true, storage: true, protocol: true, acceptsDamage: true };
+const optionNames: OptionNames<RecoverQuorumOptions> = {
+  id: true,
+  storage: true,
+  protocol: true,
+  acceptsDamage: kinds.flag,
+};
 
 /** Options of {@link recoverQuorum}. */
 export interface RecoverQuorumOptions {
@@ -68,7 +74,8 @@ const epochGap = 65_536;
  * ```
  */
 export async function recoverQuorum(options: RecoverQuorumOptions): Promise<{ readonly position: Zxid }> {
-  checkOptions("recoverQuorum", options, optionNames, { flags: ["acceptsDamage"] });
+  checkArguments("recoverQuorum", arguments, 1);
+  checkOptions("recoverQuorum", options, optionNames);
   const { id, storage, protocol } = options;
   const acceptsDamage = options.acceptsDamage === true;
   const hasSlots = !protocol.capabilities.primaryOrder;

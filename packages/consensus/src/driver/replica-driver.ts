@@ -23,6 +23,7 @@
 
 import { logWarnings, messageOf, warnLate, type WarningCode, withLogger } from "@tutti/stdx";
 import type { EventEmitter } from "eventemitter3";
+import { checkMethods } from "../call-checks.ts";
 import type { CoreEvent, Effects, Send } from "../core/effects.ts";
 import type { NodeId, Snapshot } from "../core/entry.ts";
 import type { ReplicaMessage } from "../core/messages.ts";
@@ -68,7 +69,7 @@ import type { SnapshotLimits } from "./snapshots/snapshot-schedule.ts";
 import { machineChunksOf } from "./snapshots/table-chunks.ts";
 import { LeadershipTransfers } from "./transfer-leadership.ts";
 import type { CallContext } from "./calls/wait-for-answer.ts";
-import { checkProposeOptions, checkReconfigureOptions, checkRequest, warnOfIgnoredKey } from "./calls/call-options.ts";
+import { checkProposeOptions, checkReconfigureOptions, checkRequest, unsupportedKey } from "./calls/call-options.ts";
 import { formatToken } from "../history/history.ts";
 import { HistoryKeeper } from "../history/history-keeper.ts";
 import type { IdentityStore } from "../history/identity-store.ts";
@@ -454,7 +455,7 @@ export class ReplicaDriver implements Replica {
 
   propose(request: Uint8Array, options?: ProposeOptions): Promise<ProposeResult> {
     checkProposeOptions("replica.propose", options);
-    if (options?.idempotencyKey !== undefined) warnOfIgnoredKey("replica.propose");
+    if (options?.idempotencyKey !== undefined) throw unsupportedKey("replica.propose");
     return this.#calls.propose(request, options ?? {}, undefined);
   }
 
@@ -721,3 +722,7 @@ export class ReplicaDriver implements Replica {
     return this.close();
   }
 }
+
+checkMethods("replica", ReplicaDriver.prototype, {
+  counts: { reconfigure: 2, transferLeadership: 2, read: 2, digest: 1, close: Infinity },
+});

@@ -1,9 +1,11 @@
 import { guardListeners, type EventNames } from "@tutti/stdx";
 import { EventEmitter } from "eventemitter3";
+import { invalidOptions } from "../consensus-error.ts";
 import type { ReplicaEvents } from "./replica.ts";
 
 const eventNames: EventNames<ReplicaEvents> = {
   owner: "a replica",
+  toError: invalidOptions,
   names: {
     role: true,
     leader: true,

@@ -1,4 +1,5 @@
-import { checkOptions, offAbort, onAbort, showValue } from "@tutti/stdx";
+import { kinds, offAbort, onAbort, showValue } from "@tutti/stdx";
+import { checkArguments, checkOptions } from "../call-checks.ts";
 import { invalidOptions } from "../consensus-error.ts";
 import type { Replica } from "./replica.ts";
 
@@ -33,7 +34,8 @@ export async function runAsLeader(
   task: (signal: AbortSignal) => unknown,
   options: LeaderTaskOptions = {},
 ): Promise<void> {
-  checkOptions("runAsLeader", options, { signal: true });
+  checkArguments("runAsLeader", arguments, 3);
+  checkOptions("runAsLeader", options, { signal: kinds.signal });
   if (typeof task !== "function") throw invalidOptions(`runAsLeader: task must be a function, got ${showValue(task)}`);
   const signal = options?.signal;
   const run = { isOver: signal?.aborted === true, changed: Promise.withResolvers<void>() };

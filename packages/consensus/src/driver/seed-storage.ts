@@ -1,4 +1,5 @@
-import { checkOptions, type OptionNames, showValue } from "@tutti/stdx";
+import { type OptionNames, showValue } from "@tutti/stdx";
+import { checkArguments, checkOptions } from "../call-checks.ts";
 import { ConsensusError } from "../consensus-error.ts";
 import type { NodeId } from "../core/entry.ts";
 import { zxidOf } from "../core/zxid.ts";
@@ -76,6 +77,7 @@ export interface SeedOptions {
  */
 export async function seedStorage({ id, storage, chunks }: SeedOptions): Promise<void>;
 export async function seedStorage(options: SeedOptions): Promise<void> {
+  checkArguments("seedStorage", arguments, 1);
   checkOptions("seedStorage", options, optionNames);
   const { storage, stateDigest = "" } = options;
   const members = options.members === undefined ? undefined : parseMembers(options.members);

@@ -1,5 +1,5 @@
-import { checkOptions, kinds } from "@tutti/stdx";
-import { invalidOptions } from "../consensus-error.ts";
+import { kinds } from "@tutti/stdx";
+import { checkArguments, checkOptions } from "../call-checks.ts";
 import { zabDefaults, type ZabTiming } from "../core/zab/zab-options.ts";
 
 /** Limits between the members of an ensemble, in milliseconds. Use the same ones on all members. */
@@ -36,13 +36,9 @@ const limitMsMin = 100;
  * ```
  */
 export function ticksOf(timing: EnsembleTiming): Pick<ZabTiming, "silenceTicks" | "joinTicks" | "stallTicks"> {
+  checkArguments("ticksOf", arguments, 1);
   const limit = kinds.finite(kinds.number(limitMsMin));
-  checkOptions(
-    "ticksOf",
-    timing,
-    { silenceMs: limit, joinTimeoutMs: limit, diskStallMs: limit },
-    { toError: invalidOptions },
-  );
+  checkOptions("ticksOf", timing, { silenceMs: limit, joinTimeoutMs: limit, diskStallMs: limit });
   const convert = (name: keyof EnsembleTiming, missing: number): number => {
     const value = timing[name];
     return value === undefined ? missing : Math.ceil(value / tickMsDefault);

@@ -1,3 +1,4 @@
+import { checkArguments } from "../call-checks.ts";
 import type { Disk } from "../ports/disk.ts";
 
 interface MemoryFile {
@@ -19,6 +20,7 @@ interface MemoryFile {
  * ```
  */
 export function createMemoryDisk(): Disk {
+  checkArguments("createMemoryDisk", arguments, 0);
   const files = new Map<string, MemoryFile>();
   return {
     list: async () => [...files.keys()],

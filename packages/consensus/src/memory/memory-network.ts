@@ -1,3 +1,4 @@
+import { checkArguments } from "../call-checks.ts";
 import type { NodeId } from "../core/entry.ts";
 import type { LinkId } from "../core/effects.ts";
 import type { Transport, TransportListener } from "../ports/transport.ts";
@@ -40,6 +41,7 @@ function pairOf(left: NodeId, right: NodeId): string {
  * ```
  */
 export function createMemoryNetwork(): MemoryNetwork {
+  checkArguments("createMemoryNetwork", arguments, 0);
   const members = new Map<NodeId, Member>();
   const cuts = new Set<string>();
   let linkCount = 0;

@@ -3,6 +3,7 @@ import { open, readFile, readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { makeDirectoryDurably, removeWithRetry, renameWithRetry, syncDirectory } from "@tutti/stdx/files";
 import { createMutex, isError } from "@tutti/stdx";
+import { checkArguments } from "../call-checks.ts";
 import type { Disk, DiskFile, DiskReader } from "../ports/disk.ts";
 import { lockDirectory } from "./directory-lock.ts";
 import { isClaimName } from "./owner-claim.ts";
@@ -96,6 +97,7 @@ async function openReader(path: string): Promise<DiskReader | undefined> {
  * ```
  */
 export function createFileDisk(directory: string): Disk {
+  checkArguments("createFileDisk", arguments, 1);
   const pathOf = (name: string): string => join(directory, name);
   /** Has settled when the space of all removed files is free. */
   const freeing = createMutex();

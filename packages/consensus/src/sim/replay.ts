@@ -1,4 +1,5 @@
-import { checkOptions, type OptionNames } from "@tutti/stdx";
+import { kinds, type OptionNames } from "@tutti/stdx";
+import { checkOptions } from "../call-checks.ts";
 import { plantedFaults } from "./faults/faults.ts";
 import { shrink, type Scenario, type ShrinkOptions } from "./faults/shrink.ts";
 import type { Machine } from "../driver/machine/machine.ts";
@@ -6,8 +7,8 @@ import { runSimulation, type SimulationOptions } from "./cores/simulate.ts";
 import { slowPlants, stackFaults } from "./replicas/stack-plants.ts";
 import { runStackSimulation, type StackOptions } from "./replicas/simulate-stack.ts";
 
-const replayNames: OptionNames<ReplayOptions> = { trace: true, zab: true, wire: true };
-const shrinkNames: OptionNames<ShrinkOptions> = { run: true, runsMax: true };
+const replayNames: OptionNames<ReplayOptions> = { trace: kinds.flag, zab: true, wire: true };
+const shrinkNames: OptionNames<ShrinkOptions> = { run: kinds.callback, runsMax: true };
 
 /** Result of {@link replayScenario}. */
 export interface Replay {

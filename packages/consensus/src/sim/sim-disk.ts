@@ -1,4 +1,5 @@
-import { checkOptions, createPrng, type Prng } from "@tutti/stdx";
+import { createPrng, kinds, type Prng } from "@tutti/stdx";
+import { checkOptions } from "../call-checks.ts";
 import type { Disk, DiskFile } from "../ports/disk.ts";
 
 /** A simulated disk that can fail at any operation. */
@@ -240,7 +241,7 @@ function grown(bytes: Uint8Array, length: number): Uint8Array {
 export function createSimDisk({ during }?: SimDiskOptions): SimDisk;
 export function createSimDisk(options: SimDiskOptions = {}): SimDisk {
   options ??= {};
-  checkOptions("createSimDisk", options, { during: true });
+  checkOptions("createSimDisk", options, { during: kinds.callback });
   const { during = () => undefined } = options;
   let names = new Map<string, Content>();
   let durableNames = new Map<string, Content>();

@@ -1,5 +1,6 @@
-import type { Prng } from "@tutti/stdx";
-import { checkOptions, type OptionNames, showValue, warnOnce } from "@tutti/stdx";
+import { kinds, type Prng } from "@tutti/stdx";
+import { type OptionNames, showValue } from "@tutti/stdx";
+import { checkOptions } from "../call-checks.ts";
 import type { NodeId } from "../core/entry.ts";
 import type { ReplicaMessage } from "../core/messages.ts";
 import { createEventQueue, type EventQueue } from "./event-queue.ts";
@@ -13,15 +14,15 @@ import { streamOf } from "./stream-of.ts";
 const optionNames: OptionNames<SimWorldOptions> = {
   seed: true,
   ids: true,
-  main: true,
-  wire: true,
+  main: kinds.callback,
+  wire: kinds.oneOf("messages", "bytes"),
   network: true,
   disk: true,
   silenceMs: true,
   roundTripMsMax: true,
-  onTurn: true,
-  onFact: true,
-  onSend: true,
+  onTurn: kinds.callback,
+  onFact: kinds.callback,
+  onSend: kinds.callback,
 };
 const networkNames: OptionNames<NetworkWeather> = {
   delayMinMs: true,
@@ -140,11 +141,9 @@ export function createSimWorld(options: SimWorldOptions): SimWorld {
   checkOptions("createSimWorld", options, optionNames);
   checkOptions("createSimWorld: network", options.network, networkNames);
   checkOptions("createSimWorld: disk", options.disk, { meanMs: true });
-  const { wire = "messages", roundTripMsMax = 0 } = options;
+  const { roundTripMsMax = 0 } = options;
   if (!Number.isFinite(roundTripMsMax) || roundTripMsMax < 0)
     throw new RangeError(`roundTripMsMax must be a finite number of at least 0, got ${showValue(roundTripMsMax)}`);
-  if (!["messages", "bytes"].includes(wire))
-    warnOnce("TUTTI_IGNORED_OPTION", `wire must be "messages" or "bytes", got "${wire}"`);
   return new World(options);
 }
 

@@ -1,4 +1,5 @@
-import { checkOptions } from "@tutti/stdx";
+import { kinds } from "@tutti/stdx";
+import { checkOptions } from "../call-checks.ts";
 import type { Disk } from "../ports/disk.ts";
 
 /** Options of {@link createUnsyncedDisk}. */
@@ -31,7 +32,7 @@ export interface UnsyncedDiskOptions {
 export function createUnsyncedDisk(disk: Disk, { neverSyncs }?: UnsyncedDiskOptions): Disk;
 export function createUnsyncedDisk(disk: Disk, options: UnsyncedDiskOptions = {}): Disk {
   options ??= {};
-  checkOptions("createUnsyncedDisk", options, { neverSyncs: true });
+  checkOptions("createUnsyncedDisk", options, { neverSyncs: kinds.callback });
   const { neverSyncs = () => false } = options;
   return {
     ...disk,

@@ -1,4 +1,5 @@
-import { checkNumber, checkOptions, kinds, messageOf, type OptionNames, showValue } from "@tutti/stdx";
+import { checkNumber, isFromIteration, kinds, messageOf, type OptionNames, showValue } from "@tutti/stdx";
+import { checkArguments, checkOptions } from "../call-checks.ts";
 import { ConsensusError, invalidOptions } from "../consensus-error.ts";
 import { checkCallOptions } from "../driver/calls/call-options.ts";
 import type { CallOptions } from "../driver/replica.ts";
@@ -31,6 +32,8 @@ export async function createBackup<State, Own>(
   replica: TypedReplica<State, Own>,
   options: CallOptions = {},
 ): Promise<Uint8Array> {
+  checkArguments("createBackup", arguments, 2);
+  if (isFromIteration(arguments)) options = {};
   checkCallOptions("createBackup", options);
   const companion = companionOf("createBackup", replica);
   const { host } = companion;
@@ -106,7 +109,8 @@ const optionNames: OptionNames<TypedSeedOptions<object, Commands<object>>> = {
 export async function seedTypedStorage<State extends object, Own extends Commands<State>>(
   options: TypedSeedOptions<State, Own>,
 ): Promise<void> {
-  checkOptions("seedTypedStorage", options, optionNames);
+  checkArguments("seedTypedStorage", arguments, 1);
+  checkOptions<object>("seedTypedStorage", options, optionNames);
   const { commands, codeVersion: version = 1 } = defineMachine(options?.machine);
   const { id, storage, members, backup, state, restartTimeMs } = options;
   if (restartTimeMs !== undefined) checkNumber("restartTimeMs", restartTimeMs, kinds.count(), invalidOptions);

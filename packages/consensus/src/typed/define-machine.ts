@@ -1,4 +1,5 @@
-import { checkOptions, kinds, messageOf, problemsOfNumbers, showValue, warnOnce } from "@tutti/stdx";
+import { kinds, messageOf, problemsOfValues, showValue } from "@tutti/stdx";
+import { checkArguments, checkOptions } from "../call-checks.ts";
 import { invalidOptions } from "../consensus-error.ts";
 import { flatten } from "./value-tokens.ts";
 
@@ -40,7 +41,7 @@ export interface MachineDefinition<State extends object, Own extends Commands<St
 
 export type AnyDefinition = MachineDefinition<object, Commands<object>>;
 
-const optionNames = { initial: true, commands: true, codeVersion: true, migrateState: true };
+const optionNames = { initial: true, commands: true, codeVersion: true, migrateState: kinds.callback };
 /** A definition may have its own members with these names. */
 const foreign = { version: { use: "codeVersion" }, migrate: { use: "migrateState" } } as const;
 const numberKinds = { codeVersion: kinds.count(1, 10_000) };
@@ -65,8 +66,9 @@ function isSynchronous(value: unknown): boolean {
 export function defineMachine<State extends object, Own extends Commands<State>>(
   definition: MachineDefinition<State, Own>,
 ): MachineDefinition<State, Own> {
-  checkOptions("defineMachine", definition, optionNames, { foreign });
-  const { initial, commands, codeVersion = 1, migrateState } = definition ?? {};
+  checkArguments("defineMachine", arguments, 1);
+  checkOptions<AnyDefinition>("defineMachine", definition as never, optionNames, { foreign });
+  const { initial, commands, migrateState } = definition ?? {};
   if (typeof initial !== "object" || initial === null)
     throw invalidOptions(`initial must be an object that commands can change, got ${showValue(initial)}`);
   if (typeof commands !== "object" || commands === null)
@@ -75,12 +77,10 @@ export function defineMachine<State extends object, Own extends Commands<State>>
     if (!isSynchronous(command))
       throw invalidOptions(`the command ${name} must be a synchronous function, got ${showValue(command)}`);
   }
-  const [problem] = problemsOfNumbers(definition, numberKinds);
+  const [problem] = problemsOfValues(definition, numberKinds);
   if (problem !== undefined) throw invalidOptions(problem);
   if (migrateState !== undefined && !isSynchronous(migrateState))
     throw invalidOptions(`migrateState must be a synchronous function, got ${showValue(migrateState)}`);
-  if (migrateState !== undefined && codeVersion === 1)
-    warnOnce("TUTTI_IGNORED_OPTION", "defineMachine: migrateState never runs, because codeVersion is 1; raise it");
   try {
     flatten(initial);
   } catch (thrown) {

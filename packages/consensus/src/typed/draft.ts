@@ -1,3 +1,4 @@
+import { checkArguments } from "../call-checks.ts";
 import { MapView, SetView } from "./collection-views.ts";
 import { createArrayView, createObjectView, inspectKey, inspectView, overlayKey } from "./container-views.ts";
 import { LentBuiltIns } from "./lent-built-ins.ts";
@@ -193,5 +194,6 @@ export function copyResult<Result>(result: Result, draft?: Draft): Result {
  * ```
  */
 export function copyState<Value>(value: Value): Value {
+  checkArguments("copyState", arguments, 1);
   return copyResult(value);
 }

@@ -1,4 +1,5 @@
-import { checkFlag, checkNumber, kinds, showValue } from "@tutti/stdx";
+import { checkNumber, kinds, showValue } from "@tutti/stdx";
+import { checkArguments, checkOptions } from "../call-checks.ts";
 import { invalidOptions } from "../consensus-error.ts";
 import { checkProposeOptions } from "../driver/calls/call-options.ts";
 import { openReplica, type ReplicaOptions } from "../driver/open-replica.ts";
@@ -82,11 +83,12 @@ const keyLengthMax = 256;
 export async function openTypedReplica<State extends object, Own extends Commands<State>>(
   options: TypedReplicaOptions<State, Own>,
 ): Promise<TypedReplica<State, Own>> {
+  checkArguments("openTypedReplica", arguments, 1);
   const definition = defineMachine(options?.machine);
   const { stopsOnDifference = false, closeSnapshotMs = 500, protocol = zab(), ...shared } = options;
-  checkFlag("openTypedReplica: stopsOnDifference", stopsOnDifference, { toError: invalidOptions });
+  checkOptions("openTypedReplica", { stopsOnDifference }, { stopsOnDifference: kinds.flag });
   checkNumber("closeSnapshotMs", closeSnapshotMs, kinds.duration, invalidOptions);
-  const settings = { stopsOnDifference: Boolean(stopsOnDifference), closeSnapshotMs };
+  const settings = { stopsOnDifference, closeSnapshotMs };
   const companion = new TypedCompanion(definition as unknown as AnyDefinition, settings);
   const { machine } = companion;
   const { snapshotEntries = snapshotDefaults.snapshotEntries, snapshotBytes = snapshotDefaults.snapshotBytes } =

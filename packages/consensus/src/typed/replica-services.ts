@@ -1,4 +1,5 @@
-import { showValue } from "@tutti/stdx";
+import { isFromIteration, showValue } from "@tutti/stdx";
+import { checkArguments } from "../call-checks.ts";
 import { invalidOptions } from "../consensus-error.ts";
 import type { Zxid } from "../core/zxid.ts";
 import { checkCallOptions } from "../driver/calls/call-options.ts";
@@ -37,6 +38,8 @@ export async function takeSnapshot<State, Own>(
   replica: TypedReplica<State, Own>,
   options: CallOptions = {},
 ): Promise<{ readonly position: Zxid }> {
+  checkArguments("takeSnapshot", arguments, 2);
+  if (isFromIteration(arguments)) options = {};
   checkCallOptions("takeSnapshot", options);
   const companion = companionOf("takeSnapshot", replica);
   const { position } = await companion.host.wait(() => companion.takeSnapshot(), options);
@@ -62,6 +65,8 @@ export async function repairReplica<State, Own>(
   replica: TypedReplica<State, Own>,
   options: CallOptions = {},
 ): Promise<void> {
+  checkArguments("repairReplica", arguments, 2);
+  if (isFromIteration(arguments)) options = {};
   checkCallOptions("repairReplica", options);
   const companion = companionOf("repairReplica", replica);
   // The read ends the replay, which shows whether this replica differs.
@@ -86,6 +91,7 @@ export function readStale<State, Own, Result>(
   replica: TypedReplica<State, Own>,
   query: (state: State) => Result,
 ): Result {
+  checkArguments("readStale", arguments, 2);
   const { machine, host } = companionOf("readStale", replica);
   const stopped = host.stoppedBy();
   if (stopped !== undefined) throw stopped;
@@ -110,5 +116,6 @@ export function readStale<State, Own, Result>(
  * ```
  */
 export function changesOf<State, Own>(replica: TypedReplica<State, Own>): EventSource<ChangeEvents<Own>> {
+  checkArguments("changesOf", arguments, 1);
   return companionOf("changesOf", replica).changes as unknown as EventSource<ChangeEvents<Own>>;
 }

@@ -1,15 +1,8 @@
-import { collectWarnings } from "@tutti/testkit";
 import { expect, test } from "vitest";
 import { resultOf } from "../../src/driver/calls/result-of.ts";
 import { zab } from "../../src/index.ts";
-import { nothing, openSingle } from "./single-member.ts";
+import { nothing } from "./single-member.ts";
 import { VirtualEnsemble } from "./virtual-ensemble.ts";
-
-test("propose warns that it ignores an idempotencyKey", async () => {
-  await using replica = await openSingle();
-  const warnings = await collectWarnings(() => replica.propose(nothing, { idempotencyKey: "a" } as never));
-  expect(warnings).toEqual([expect.stringContaining("ignores idempotencyKey")]);
-});
 
 test("a rejection names the error of the machine, if it has one", () => {
   const rejected = { position: 1n, rejected: true, answer: nothing };

@@ -415,13 +415,10 @@ describe("a restore that does not load the snapshot", () => {
   });
 });
 
-test("a request that is a string is rejected, and unknown names of members and limits cause warnings", async () => {
+test("a request that is a string, and unknown names of members and limits are rejected", async () => {
   const replica = await open(inPlace());
   await expect(replica.propose("a=1" as never)).rejects.toThrow(/request must be a Uint8Array, got string/);
-  const warnings = await collectWarnings(async () => {
-    await replica.reconfigure(replica.config());
-    await replica.reconfigure({ voters: [1], learners: [2] } as never);
-    ticksOf({ syncLimit: 5 } as never);
-  });
-  expect(warnings).toEqual([expect.stringMatching(/no option learners/), expect.stringMatching(/no option syncLimit/)]);
+  await replica.reconfigure(replica.config());
+  await expect(replica.reconfigure({ voters: [1], learners: [2] } as never)).rejects.toThrow("no option learners");
+  expect(() => ticksOf({ syncLimit: 5 } as never)).toThrow("no option syncLimit");
 });

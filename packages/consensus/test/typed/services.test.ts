@@ -1,4 +1,3 @@
-import { collectWarnings } from "@tutti/testkit";
 import { expect, expectTypeOf, test } from "vitest";
 import {
   changesOf,
@@ -125,17 +124,14 @@ test("an idempotency key keeps the first outcome for a day, through snapshots", 
   expect(() => write("", [])).toThrow("must be a string of 1 to 256 characters");
 });
 
-test("propose and reconfigure ignore an idempotency key with a warning", async () => {
+test("propose and reconfigure reject an idempotency key", async () => {
   const machine = { apply: (_: bigint, txn: Uint8Array) => txn, snapshot: () => [], restore: () => undefined };
   const { transport } = createMemoryNetwork();
   const storage = createMemoryDisk();
   await using replica = await openReplica({ id: 1, members: [1], protocol: zab(), machine, storage, transport });
-  const warnings = await collectWarnings(async () => {
-    await replica.propose(Uint8Array.of(1), { idempotencyKey: "k" });
-    await replica.reconfigure({ voters: [1], observers: [2] }, { idempotencyKey: "k" });
-  });
-  const warning = expect.stringContaining("only the commands of a typed machine") as unknown;
-  expect(warnings).toEqual([warning, warning]);
+  const cause = "only the commands of a typed machine";
+  await expect(async () => replica.propose(Uint8Array.of(1), { idempotencyKey: "k" })).rejects.toThrow(cause);
+  await expect(replica.reconfigure({ voters: [1], observers: [2] }, { idempotencyKey: "k" })).rejects.toThrow(cause);
 });
 
 test("beyond their limits, keys lose the oldest results, and then the oldest keys", () => {

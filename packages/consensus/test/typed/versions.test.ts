@@ -1,4 +1,3 @@
-import { collectWarnings } from "@tutti/testkit";
 import { expect, test } from "vitest";
 import { changesOf, defineMachine, type PrepareContext, slotPaxos, versionInForce, zab } from "../../src/index.ts";
 import { simulateStack } from "../../src/sim/index.ts";
@@ -128,15 +127,9 @@ test("a changed initial state that a snapshot hides warns at each start, until i
   }
 });
 
-test("a definition with its own members version and migrate warns, and runs as version 1", async () => {
+test("a definition with the members version and migrate is rejected with the right names", async () => {
   const own = { ...first, version: 3, migrate: (state: { total: number }) => void (state.total *= 100) };
-  const warnings = await collectWarnings(async () => {
-    const ensemble = new Ensemble(1);
-    const [replica] = await ensemble.deployAll(own);
-    expect([await replica.commands.bill(1), replica.status().version]).toEqual([1, 1]);
-    expect(await (await ensemble.deployAll(first))[0].commands.bill(1)).toBe(2);
-  });
-  expect(warnings.join()).toMatch(/codeVersion.*migrateState/s);
+  await expect(new Ensemble(1).deployAll(own)).rejects.toThrow(/use codeVersion.*use migrateState/);
 });
 
 test.each<[object, string]>([

@@ -1,4 +1,5 @@
 import { copyBytes, messageOf, showValue } from "@tutti/stdx";
+import { checkMethods } from "../call-checks.ts";
 import { CoordError } from "../coord-error.ts";
 import { specialPaths } from "../core/tree/zookeeper-path.ts";
 import { errorCodes } from "../protocol/error-codes.ts";
@@ -119,8 +120,8 @@ export class ClientSession implements Session {
     return { path: this.#shown(made), stat };
   }
 
-  async delete(path: string, given?: VersionOptions, surplus?: unknown): Promise<void> {
-    const options = checkedVersion("session.delete", given, surplus);
+  async delete(path: string, given?: VersionOptions): Promise<void> {
+    const options = checkedVersion("session.delete", given);
     await this.#do("delete", { path: this.#path(path, "delete"), version: versionOf(options) }, options);
   }
 
@@ -150,8 +151,8 @@ export class ClientSession implements Session {
     }
   }
 
-  async set(path: string, data: Data, given?: VersionOptions, surplus?: unknown): Promise<Stat> {
-    const options = checkedVersion("session.set", given, surplus);
+  async set(path: string, data: Data, given?: VersionOptions): Promise<Stat> {
+    const options = checkedVersion("session.set", given);
     const body = {
       path: this.#path(path, "set"),
       data: this.#bytes(data, path, "set"),
@@ -172,8 +173,8 @@ export class ClientSession implements Session {
     return this.#do("getAcl", { path: this.#path(path, "getAcl") }, options);
   }
 
-  async setAcl(path: string, acl: readonly Acl[], given?: VersionOptions, surplus?: unknown): Promise<Stat> {
-    const options = checkedVersion("session.setAcl", given, surplus);
+  async setAcl(path: string, acl: readonly Acl[], given?: VersionOptions): Promise<Stat> {
+    const options = checkedVersion("session.setAcl", given);
     const body = { path: this.#path(path, "setAcl"), acl, version: versionOf(options) };
     return (await this.#do("setAcl", body, options)).stat;
   }
@@ -392,3 +393,7 @@ interface WatchedRead extends WatchOptions {
   /** True for result codes after which the server has set the watch. Default: only success. */
   readonly watches?: (err: number) => boolean;
 }
+
+checkMethods("session", ClientSession.prototype, {
+  counts: { create: 3, sync: 2, ephemerals: 2, watch: 2, ensurePath: 2, createOrSet: 3, connected: 1, close: Infinity },
+});

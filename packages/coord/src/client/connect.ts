@@ -1,4 +1,5 @@
-import { checkOptions, formatAddress, type OptionRules, processClock } from "@tutti/stdx";
+import { formatAddress, isFromIteration, type OptionRules, processClock } from "@tutti/stdx";
+import { checkArguments, checkOptions } from "../call-checks.ts";
 import { isFinal } from "../core/client/session-state.ts";
 import { CoordError } from "../coord-error.ts";
 import type { ByteChannel, Dialable, InProcessClient } from "../ports/byte-channel.ts";
@@ -8,6 +9,7 @@ import { validatePath } from "./session/client-path.ts";
 import {
   type ConnectOptions,
   type ResolvedConnectOptions,
+  connectOptionNames,
   resolveConnectOptions,
 } from "./connection/connect-options.ts";
 import { parseConnectString } from "./connection/connect-string.ts";
@@ -19,7 +21,6 @@ import { createSocketChannel } from "./connection/socket-channel.ts";
 const optionRules: OptionRules<ConnectOptions> = {
   bare: (value) => (typeof value === "number" ? "sessionTimeoutMs" : undefined),
   callbackRemedy: "connect takes no callback and returns a promise",
-  flags: ["allowReadOnly", "renew", "unref"],
   foreign: {
     sessionTimeout: { use: "sessionTimeoutMs" },
     timeout: { remedy: "use sessionTimeoutMs or connectTimeoutMs" },
@@ -95,6 +96,8 @@ export async function connect(
   server: string | Dialable | SharedDirectory,
   options: ConnectOptions = {},
 ): Promise<Session> {
+  checkArguments("connect", arguments, 2);
+  if (isFromIteration(arguments)) options = {};
   return await connectWithClock(server, options ?? {}, processClock);
 }
 
@@ -104,9 +107,9 @@ export async function connectWithClock(
   options: ConnectOptions,
   clock: ClientClock,
 ): Promise<Session> {
+  checkOptions("connect", options, connectOptionNames, optionRules);
   const resolved = resolveConnectOptions(options);
   const { auth = [], chroot: below = "/", signal, acl } = options;
-  checkOptions("connect", options, { ...resolved, auth, chroot: below, signal, acl }, optionRules);
   checkOptions("connect: sasl", options.sasl, { user: true, password: true });
   for (const entry of auth) checkOptions("connect: an entry of auth", entry, { scheme: true, credential: true });
   validatePath(below, "connect");
@@ -115,7 +118,7 @@ export async function connectWithClock(
     scheme,
     auth: new TextEncoder().encode(credential),
   }));
-  const effective = isSharedDirectory(server) ? { ...resolved, ...optionsInDirectory(options) } : resolved;
+  const effective = isSharedDirectory(server) ? { ...resolved, ...optionsInDirectory } : resolved;
   const { chroot, ...target } = await targetOf(server, effective, { wire: () => wire, clock });
   const root = below === "/" ? chroot : `${chroot}${below}`;
   const wire: WireSession = new WireSession(effective, { chroot: root, ...target });

@@ -1,6 +1,7 @@
 import { connect, createServer, type AddressInfo, type Socket } from "node:net";
 import { checkNumber, kinds, timerMsMax } from "@tutti/stdx";
 import { listenOn } from "@tutti/link/sockets";
+import { checkArguments } from "../call-checks.ts";
 import { CoordError, invalidOptions } from "../coord-error.ts";
 import { decodeConnectResponse } from "../protocol/connect.ts";
 import { FrameDecoder } from "../protocol/frame-decoder.ts";
@@ -106,7 +107,7 @@ class Proxy implements FaultProxy {
   }
 
   delay(delayMs: number): void {
-    checkNumber("delayMs", delayMs, kinds.lenient(kinds.number(0, timerMsMax)), invalidOptions);
+    checkNumber("delayMs", delayMs, kinds.number(0, timerMsMax), invalidOptions);
     this.#delayMs = delayMs;
   }
 
@@ -210,6 +211,7 @@ class Proxy implements FaultProxy {
  * ```
  */
 export async function startFaultProxy(target: ServerAddress): Promise<FaultProxy> {
+  checkArguments("startFaultProxy", arguments, 1);
   const proxy = new Proxy(target);
   await proxy.open();
   return proxy;

@@ -1,5 +1,6 @@
+import { checkArguments } from "../call-checks.ts";
 import { startCheckedServer } from "../server/start/start-server.ts";
-import { type ServerOptions, warnOfUnknownServerOptions } from "../server/shared/server-options.ts";
+import { type ServerOptions, checkServerOptions } from "../server/shared/server-options.ts";
 import type { CoordServer } from "../server/start/start-node.ts";
 import { type FaultProxy, startFaultProxy } from "./fault-proxy.ts";
 
@@ -41,8 +42,9 @@ const sessionTimeoutMsMax = 40_000;
  * ```
  */
 export async function startTestServer(options: ServerOptions = {}): Promise<TestServer> {
+  checkArguments("startTestServer", arguments, 1);
   options ??= {};
-  warnOfUnknownServerOptions("startTestServer", options);
+  checkServerOptions("startTestServer", options);
   const server = await startCheckedServer({ tickTimeMs, sessionTimeoutMsMax, ...options });
   const faults = await startFaultProxy(server.address);
   const close = async (): Promise<void> => {

@@ -1,4 +1,4 @@
-import { collectWarnings, freePorts, scratchFolder } from "@tutti/testkit";
+import { freePorts, scratchFolder } from "@tutti/testkit";
 import { expect, test } from "vitest";
 import { acls, connect, text } from "../../src/index.ts";
 import { startMember } from "../../src/server/index.ts";
@@ -123,11 +123,9 @@ test("each call returns its result relative to the chroot", async () => {
   });
 });
 
-test("connected waits only during an outage, and warns about an unknown option", async () => {
+test("connected waits only during an outage", async () => {
   const { session, link, stateOf } = await openScriptedWorld();
-  expect(await collectWarnings(() => session.connected({ waitMs: 1 } as object))).toEqual([
-    expect.stringContaining("has no option waitMs"),
-  ]);
+  await session.connected();
   expect(link.requests).toEqual([]);
   link.reconnect("down");
   const waiting = session.connected();
@@ -157,8 +155,7 @@ test("the option names of other clients get a hint", async () => {
     [open, { retries: 1 }, "see also renew"],
     [open, { ssl: true }, "use tls"],
   ] as const;
-  for (const [call, options, hint] of cases)
-    expect(await collectWarnings(() => call(options))).toEqual([expect.stringContaining(hint)]);
+  for (const [call, options, hint] of cases) await expect(async () => call(options)).rejects.toThrow(hint);
 });
 
 test("createOrSet and deleteRecursive cope with nodes that others create or delete meanwhile", async () => {
@@ -206,7 +203,7 @@ test.each([
   },
 );
 
-test("a read warns about a callback in place of its options", async () => {
+test("a read rejects a callback in place of its options", async () => {
   const { session } = await openScriptedWorld();
-  expect(await collectWarnings(() => session.get("/", String as never))).toEqual([expect.stringContaining("{ watch")]);
+  await expect(session.get("/", String as never)).rejects.toThrow("{ watch");
 });

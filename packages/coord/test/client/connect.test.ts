@@ -57,16 +57,12 @@ test("connect ends with its signal, or after 30 s with the server's explanation,
   expect(await resources()).toEqual(before);
 });
 
-test("an unknown field of the credentials causes a warning", async () => {
+test("an unknown field of the credentials is an error", async () => {
   await using server = await startServer({ saslUsers: { ann: "例" } });
-  const options = {
-    sasl: { user: "ann", password: "例", realm: "a" },
-    auth: [{ scheme: "digest", credential: "a:b", id: "a" }],
-  };
-  expect(await collectWarnings(async () => (await connect(server, options)).close())).toEqual([
-    expect.stringContaining("no option realm"),
-    expect.stringContaining("no option id"),
-  ]);
+  const sasl = { user: "ann", password: "例", realm: "a" };
+  await expect(connect(server, { sasl })).rejects.toThrow("no option realm");
+  const auth = [{ scheme: "digest", credential: "a:b", id: "a" }];
+  await expect(connect(server, { auth })).rejects.toThrow("no option id");
 });
 
 test("a lease ends as soon as an in-process server with a data directory closes", async () => {

@@ -37,20 +37,22 @@ test("empty data is no value for a codec that never writes it", async () => {
     expect(await createSharedValue(session, "/n", codec).get()).toBeUndefined();
 });
 
-test("settings warn about a value that is invalid at the start, and reject a faulty schema", async () => {
+test("settings reject a faulty schema, and warn about a value that is invalid at the start", async () => {
   const session = await (await World.open()).session();
   await session.create("/c");
   for (const [name, data] of Object.entries({ limit: "{", checked: "2" })) await session.create(`/c/${name}`, data);
+  const validated = { codec: text, default: "", validate: () => false };
+  await expect(openSettings(session, "/c", { validated })).rejects.toThrow("no option validate");
+  await expect(openSettings(session, "/c", { bare: 5 as never })).rejects.toThrow("bare");
   const warnings = await collectWarnings(async () => {
     const settings = await openSettings(session, "/c", {
       limit: { codec: json<number>(), default: 1 },
-      extra: { codec: text, default: "", validate: () => false } as never,
+      extra: { codec: text, default: "" },
     });
-    await expect(settings.set("extra", {})).rejects.toThrow("text must be a string");
+    await expect(settings.set("extra", {} as never)).rejects.toThrow("text must be a string");
     await expect(settings.set("limt" as never, 1 as never)).rejects.toThrow(/one of limit, .*got "limt"/);
   });
-  for (const part of [/\/c\/limit is invalid.*not valid JSON/, /no option validate/])
-    expect(warnings.join("\n")).toMatch(part);
+  expect(warnings.join("\n")).toMatch(/\/c\/limit is invalid.*not valid JSON/);
   const checked = { codec: json<unknown>(() => undefined), default: 1 };
   await expect(openSettings(session, "/c", { checked })).rejects.toThrow(/\/c\/checked.*must return the value/);
   await expect(openSettings(session, "/c", { bare: 5 as never })).rejects.toThrow("bare must be { codec, default }");
@@ -67,16 +69,14 @@ test("pick leaves out an instance that is not enabled, as Curator does", async (
   expect(() => services.pick()).toThrow(/no instance is enabled/);
 });
 
-test("a registration keeps its address and port, and warns about what has no effect", async () => {
+test("a registration keeps its name, id, address and port", async () => {
   const session = await (await World.open()).session();
-  const warnings = await collectWarnings(async () => {
-    const homeless = registerService(session, "/s", { name: "web", id: "b", host: "10.0.0.2", port: 80 } as never);
-    await expect(homeless).rejects.toThrow(/invalid-options.*address/);
-    const registration = await registerService(session, "/s", web);
-    await registration.update({ id: "c", address: undefined, port: undefined } as never);
-    expect(registration.instance).toEqual(web);
-  });
-  expect(warnings).toEqual([expect.stringMatching(/name and id/)]);
+  const homeless = registerService(session, "/s", { name: "web", id: "b", host: "10.0.0.2", port: 80 } as never);
+  await expect(homeless).rejects.toThrow(/invalid-options.*address/);
+  const registration = await registerService(session, "/s", web);
+  await expect(registration.update({ id: "c" } as never)).rejects.toThrow("cannot change name or id");
+  await registration.update({ address: undefined, port: undefined } as never);
+  expect(registration.instance).toEqual(web);
 });
 
 test("observe ends when its session is closed, also with an unread change", async () => {

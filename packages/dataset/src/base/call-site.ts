@@ -38,8 +38,8 @@ export function callSite(framesMax: number = 20): string | undefined {
   for (const line of stack.split("\n").slice(2)) {
     const place = placeIn(line);
     if (place === undefined || place.startsWith("node:")) continue;
-    // Only the built package has this function of stdx in its own folder.
-    if (line.includes("withWarningSink")) continue;
+    // Only the built package has the code of stdx in its own folder. Its source maps name the sources.
+    if (withSlashes(place).includes("/stdx/src/")) continue;
     if (inside.some((folder) => withSlashes(place).startsWith(folder))) continue;
     return place.replace(/^file:\/\/(?:\/(?=[a-z]:\/))?/i, "");
   }

@@ -9,6 +9,7 @@
 // - Each stream computes a batch once, when an output asks for it (`StreamNode`).
 // - Only sources, windows and states carry anything to the next batch, and a checkpoint stores exactly those
 //   (`Memory`).
+import { checkMethods } from "../base/call-checks.ts";
 import { checkFunction } from "../base/check-argument.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import { shorten } from "../base/shorten.ts";
@@ -437,3 +438,5 @@ function mergeAll<T>(fn: (left: T, right: T) => T): Merge {
 function stepOf(method: string, fn: unknown): Step {
   return fn === add ? `${method} add` : { method, fn };
 }
+
+checkMethods("dstream", DStream.prototype, { counts: { print: 1, saveAsTextFiles: 2 } });

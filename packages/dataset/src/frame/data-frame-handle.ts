@@ -1,8 +1,8 @@
 import { isAsyncFunction } from "node:util/types";
 import type { AnyFunction } from "@tutti/runtime";
 import { linkSignals } from "@tutti/stdx";
+import { checkMethods } from "../base/call-checks.ts";
 import { routeWarnings } from "../base/warnings/context-warnings.ts";
-import { warnOfSurplusArguments } from "../base/warnings/surplus-arguments.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import type { Rdd } from "../rdd/api/rdd.ts";
 import { runAsyncStep } from "./computed/run-async-step.ts";
@@ -487,8 +487,8 @@ class FrameHandle extends FrameActions implements Methods {
   }
 }
 
-warnOfSurplusArguments("frame", FrameActions.prototype, { hints: { show: "use show({ rows, truncate })" } });
-warnOfSurplusArguments("frame", FrameHandle.prototype, {
+checkMethods("frame", FrameActions.prototype, { hints: { show: "use show({ rows, truncate })" } });
+checkMethods("frame", FrameHandle.prototype, {
   counts: {
     derive: Infinity,
     select: Infinity,

@@ -1,3 +1,4 @@
+import { kinds, type OptionNames } from "@tutti/stdx";
 import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
 import type {
   ArrowOptions,
@@ -18,7 +19,7 @@ export interface UnionOptions {
   readonly allowMissingColumns?: boolean;
 }
 
-const queryNames: Readonly<Record<keyof QueryOptions, true>> = { signal: true, timeoutMs: true, onProgress: true };
+const queryNames: OptionNames<QueryOptions> = { signal: kinds.signal, timeoutMs: true, onProgress: kinds.callback };
 
 export const checkQueryOptions: OptionChecker<QueryOptions> = optionChecker<QueryOptions>(queryNames);
 
@@ -28,22 +29,21 @@ export const checkCollectOptions: OptionChecker<CollectOptions> = optionChecker<
 );
 
 export const checkExplainOptions: OptionChecker<ExplainOptions> = optionChecker<ExplainOptions>(
-  { sql: true, analyze: true, ...queryNames },
+  { sql: kinds.flag, analyze: kinds.flag, ...queryNames },
   { aliases: { extended: "sql" } },
 );
 
 export const checkShowOptions: OptionChecker<ShowOptions> = optionChecker<ShowOptions>(
-  { rows: true, truncate: true, vertical: true, print: true, ...queryNames },
+  { rows: true, truncate: true, vertical: kinds.flag, print: kinds.callback, ...queryNames },
   {
     bare: (value) => (typeof value === "boolean" ? "truncate" : "rows"),
     aliases: { n: "rows", numRows: "rows" },
-    flags: ["vertical"],
   },
 );
 
 export const checkPrintSchemaOptions: OptionChecker<PrintSchemaOptions> = optionChecker<PrintSchemaOptions>({
   format: true,
-  print: true,
+  print: kinds.callback,
   ...queryNames,
 });
 
@@ -61,7 +61,6 @@ export const checkTableOptions: OptionChecker<TableOptions> = optionChecker<Tabl
 );
 
 export const checkSinkOptions: OptionChecker<QueryOptions> = optionChecker<QueryOptions>(queryNames, {
-  isStrict: true,
   foreign: { mode: { remedy: "call write.mode(…)" }, partitionBy: { remedy: "call write.partitionBy(…)" } },
 });
 
@@ -71,6 +70,6 @@ export const checkUnpivotNames: OptionChecker<UnpivotNames> = optionChecker<Unpi
 );
 
 export const checkUnionOptions: OptionChecker<UnionOptions> = optionChecker<UnionOptions>(
-  { allowMissingColumns: true },
-  { bare: "allowMissingColumns", flags: ["allowMissingColumns"] },
+  { allowMissingColumns: kinds.flag },
+  { bare: "allowMissingColumns" },
 );

@@ -1,3 +1,4 @@
+import { checkArguments } from "../base/call-checks.ts";
 import type { Rdd } from "../rdd/api/rdd.ts";
 import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
 import { GraphHandle } from "./graph-handle.ts";
@@ -67,6 +68,7 @@ export function createGraph<K extends VertexId, V = undefined, E = undefined>(
   source: GraphSource<K, V, E>,
 ): Graph<K, V, E>;
 export function createGraph(source: object): unknown {
+  checkArguments("createGraph", arguments, 1);
   const { edges, vertices } = checkSource("createGraph", source as GraphSource<VertexId, unknown, unknown>);
   return new GraphHandle(graphInputOf(edges, vertices));
 }

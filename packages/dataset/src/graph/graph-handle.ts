@@ -1,3 +1,4 @@
+import { checkMethods } from "../base/call-checks.ts";
 import { routeWarnings } from "../base/warnings/context-warnings.ts";
 import { keepingCallSite } from "../base/queries/job-label.ts";
 import { checkFunction } from "../base/check-argument.ts";
@@ -49,6 +50,7 @@ type ReadState<S> = (
 /** Implements {@link Graph}. The types are in the interface. */
 export class GraphHandle {
   static {
+    checkMethods("graph", this.prototype, { counts: { degrees: 2, pageRank: 1 } });
     routeWarnings(this.prototype, (graph) => graph.#input.warnings);
   }
 

@@ -9,17 +9,24 @@ import type { VertexId } from "./vertex-id.ts";
 
 type AnyPregelOptions = PregelOptions<VertexId, unknown, unknown, unknown, unknown>;
 
-export const checkRunOptions: OptionChecker<GraphRunOptions> = optionChecker<GraphRunOptions>({ signal: true });
+export const checkRunOptions: OptionChecker<GraphRunOptions> = optionChecker<GraphRunOptions>({ signal: kinds.signal });
 
 type AnyMessageFunctions = MessageFunctions<VertexId, unknown, unknown, unknown>;
 
 export const checkMessageFunctions: OptionChecker<AnyMessageFunctions> = optionChecker<AnyMessageFunctions>(
-  { send: true, merge: true },
+  { send: kinds.callback, merge: kinds.callback },
   { aliases: { sendMsg: "send", mergeMsg: "merge" } },
 );
 
 export const checkPregelOptions: OptionChecker<AnyPregelOptions> = optionChecker<AnyPregelOptions>(
-  { start: true, send: true, merge: true, update: true, roundsMax: kinds.lenient(kinds.number(0)), signal: true },
+  {
+    start: kinds.callback,
+    send: kinds.callback,
+    merge: kinds.callback,
+    update: kinds.callback,
+    roundsMax: kinds.number(0),
+    signal: kinds.signal,
+  },
   {
     aliases: { maxIterations: "roundsMax", maxIter: "roundsMax", vprog: "update", sendMsg: "send", mergeMsg: "merge" },
   },
@@ -29,14 +36,13 @@ export const checkRankOptions: OptionChecker<PageRankOptions> = optionChecker<Pa
   {
     damping: true,
     rounds: kinds.count(1),
-    tolerance: kinds.lenient(kinds.positive),
-    isWeighted: true,
+    tolerance: kinds.positive,
+    isWeighted: kinds.flag,
     sum: true,
-    signal: true,
+    signal: kinds.signal,
   },
   {
     bare: (value) => (typeof value === "number" && value >= 1 ? "rounds" : "tolerance"),
-    flags: ["isWeighted"],
     aliases: { maxIter: "rounds", numIter: "rounds", tol: "tolerance", alpha: "damping" },
     foreign: {
       resetProbability: { remedy: "use damping, which is 1 - resetProbability" },
@@ -46,18 +52,22 @@ export const checkRankOptions: OptionChecker<PageRankOptions> = optionChecker<Pa
 );
 
 export const checkLabelOptions: OptionChecker<LabelPropagationOptions> = optionChecker<LabelPropagationOptions>(
-  { rounds: kinds.count(), signal: true },
+  { rounds: kinds.count(), signal: kinds.signal },
   { bare: "rounds", aliases: { maxIter: "rounds", maxSteps: "rounds" } },
 );
 
 export const checkPathOptions: OptionChecker<ShortestPathsOptions<VertexId>> = optionChecker<
   ShortestPathsOptions<VertexId>
->(
-  { from: true, to: true, isWeighted: true, signal: true },
-  { bare: "to", flags: ["isWeighted"], aliases: { landmarks: "to" } },
-);
+>({ from: true, to: true, isWeighted: kinds.flag, signal: kinds.signal }, { bare: "to", aliases: { landmarks: "to" } });
 
 export const checkBfsOptions: OptionChecker<AnyBfsOptions> = optionChecker<AnyBfsOptions>(
-  { from: true, to: true, edgeFilter: true, lengthMax: kinds.limit(0), pathsMax: kinds.count(1), signal: true },
+  {
+    from: true,
+    to: true,
+    edgeFilter: kinds.callback,
+    lengthMax: kinds.limit(0),
+    pathsMax: kinds.count(1),
+    signal: kinds.signal,
+  },
   { aliases: { fromExpr: "from", toExpr: "to", maxPathLength: "lengthMax" } },
 );

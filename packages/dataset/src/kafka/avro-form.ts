@@ -1,5 +1,6 @@
-import { kinds } from "@tutti/stdx";
+import { isFromIteration, kinds } from "@tutti/stdx";
 import type { Type as WireType } from "avsc";
+import { checkArguments } from "../base/call-checks.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
 import { isJson } from "../formats/json/json-values.ts";
@@ -32,7 +33,7 @@ export interface AvroForm<S = Row> {
 
 const checkNames: OptionChecker<AvroOptions> = optionChecker<AvroOptions>(
   { registry: true, schemaId: kinds.count(0, 2 ** 31 - 1) },
-  { isStrict: true, aliases: { schemaRegistry: "registry", "schema.registry.url": "registry", id: "schemaId" } },
+  { aliases: { schemaRegistry: "registry", "schema.registry.url": "registry", id: "schemaId" } },
 );
 
 /**
@@ -48,6 +49,8 @@ const checkNames: OptionChecker<AvroOptions> = optionChecker<AvroOptions>(
  * ```
  */
 export function avro<S = Row>(schema: Struct<S> | string | object, options: AvroOptions = {}): AvroForm<S> {
+  checkArguments("avro", arguments, 2);
+  if (isFromIteration(arguments)) options = {};
   const { registry } = checkNames("avro", options);
   if (registry !== undefined && !(/^https?:\/\//.test(registry) && URL.canParse(registry)))
     throw new DatasetError(

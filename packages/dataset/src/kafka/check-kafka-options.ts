@@ -1,6 +1,5 @@
-import { warnOnce } from "@tutti/stdx";
+import { kinds } from "@tutti/stdx";
 import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
-import { shorten } from "../base/shorten.ts";
 import type { KafkaOptions } from "./kafka-options.ts";
 import type { RecordTarget } from "./record-of-row.ts";
 import type { RecordWriterOptions } from "./topic-log.ts";
@@ -39,7 +38,7 @@ const writeNames: Readonly<Record<keyof TargetOptions, true>> = {
 };
 
 export const checkWriteOptions: OptionChecker<WriteOptions> = optionChecker<WriteOptions>(
-  { ...writeNames, signal: true },
+  { ...writeNames, signal: kinds.signal },
   {
     aliases: connectionAliases,
   },
@@ -49,12 +48,3 @@ export const checkSinkOptions: OptionChecker<SinkOptions> = optionChecker<SinkOp
   { ...writeNames, batchTopic: true },
   { aliases: connectionAliases, foreign: { checkpointLocation: { remedy: "pass checkpoint to writeTo" } } },
 );
-
-/** An invalid value counts as `fail`, which loses no record. So it only causes a warning. */
-export function checkDeletedRecords(caller: string, value: unknown): void {
-  if (value === "fail" || value === "skip") return;
-  warnOnce(
-    "TUTTI_IGNORED_OPTION",
-    `${caller}: deletedRecords must be "fail" or "skip", got ${shorten(value)}; using "fail"`,
-  );
-}

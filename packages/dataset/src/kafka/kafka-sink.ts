@@ -1,5 +1,6 @@
 import { createBackoff, type RetryPolicy } from "@tutti/stdx";
 import { throwIfAborted } from "../base/aborted.ts";
+import { checkArguments } from "../base/call-checks.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import type { AnyFrame } from "../frame/columns/column-types.ts";
 import { perQuery } from "../streaming/per-query.ts";
@@ -55,6 +56,7 @@ const batchRetries: RetryPolicy = { attemptsMax: 5, firstDelayMs: 250, delayMsMa
  * need `isolation.level=read_committed`.
  */
 export function kafkaSink(options: KafkaSinkOptions): KafkaSink {
+  checkArguments("kafkaSink", arguments, 1);
   checkSinkOptions("kafkaSink", options);
   const log = openLog(options);
   const sink = perQuery(() => topicSink(log, options));

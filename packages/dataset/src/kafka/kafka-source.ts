@@ -1,5 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { kinds, warnOnce } from "@tutti/stdx";
+import { checkArguments } from "../base/call-checks.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import { extendMessage } from "../base/extend-message.ts";
 import type { Struct } from "../frame/columns/schema.ts";
@@ -20,7 +21,7 @@ import { topicChoice, type TopicChoice, topicLister } from "./topic-choice.ts";
 import { TopicLag } from "./topic-lag.ts";
 import type { RecordRange, RecordReader, StoredRecord, TopicLog } from "./topic-log.ts";
 import { BatchCutter, countOf, newRanges, recreationOf, type TopicPosition } from "./topic-ranges.ts";
-import { checkDeletedRecords, connectionNames, readAliases } from "./check-kafka-options.ts";
+import { connectionNames, readAliases } from "./check-kafka-options.ts";
 
 /** Options of a stream from topics. */
 export interface KafkaSourceOptions<K = "text", V = "text"> extends KafkaOptions, RecordFormat<K, V> {
@@ -70,7 +71,7 @@ const checkNames: OptionChecker<KafkaSourceOptions<unknown, unknown>> = optionCh
     start: true,
     recordsPerBatch: kinds.count(1),
     bytesPerBatch: kinds.count(1),
-    deletedRecords: true,
+    deletedRecords: kinds.oneOf("fail", "skip"),
     key: true,
     value: true,
   },
@@ -87,6 +88,7 @@ const checkNames: OptionChecker<KafkaSourceOptions<unknown, unknown>> = optionCh
 
 /** Reads the records of topics. The checkpoint of the query has the offsets, so no group of consumers is needed. */
 export function kafkaSource<K = "text", V = "text">(given: KafkaSourceOptions<K, V>): KafkaSource<K, V> {
+  checkArguments("kafkaSource", arguments, 1);
   const {
     topic,
     start = "latest",
@@ -99,7 +101,6 @@ export function kafkaSource<K = "text", V = "text">(given: KafkaSourceOptions<K,
     ...options
   } = checkNames("kafkaSource", given);
   const log = openLog(options);
-  checkDeletedRecords("kafkaSource", deletedRecords);
   const topics = topicChoice(topic);
   if (commitGroup !== undefined && (typeof commitGroup !== "string" || commitGroup === ""))
     throw new DatasetError(

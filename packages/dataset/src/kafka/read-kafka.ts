@@ -1,3 +1,5 @@
+import { kinds } from "@tutti/stdx";
+import { checkArguments } from "../base/call-checks.ts";
 import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
 import type { Context } from "../context.ts";
 import { createFrame, sessionOf } from "../frame/data-frame-handle.ts";
@@ -10,7 +12,7 @@ import { recordRows, type RecordFormat, type RecordShape } from "./record-format
 import { offsetsAt, type FindOffsets, type TopicOffset } from "./record-places.ts";
 import { topicLister, topicChoice } from "./topic-choice.ts";
 import type { RecordRange, RecordReader } from "./topic-log.ts";
-import { checkDeletedRecords, connectionNames, readAliases } from "./check-kafka-options.ts";
+import { connectionNames, readAliases } from "./check-kafka-options.ts";
 
 /** Options of a frame with the records of topics. */
 export interface KafkaReadOptions<K = "text", V = "text"> extends KafkaOptions, RecordFormat<K, V> {
@@ -28,7 +30,15 @@ export interface KafkaReadOptions<K = "text", V = "text"> extends KafkaOptions, 
 }
 
 const checkNames: OptionChecker<Partial<KafkaReadOptions>> = optionChecker<Partial<KafkaReadOptions>>(
-  { ...connectionNames, topic: true, start: true, end: true, deletedRecords: true, key: true, value: true },
+  {
+    ...connectionNames,
+    topic: true,
+    start: true,
+    end: true,
+    deletedRecords: kinds.oneOf("fail", "skip"),
+    key: true,
+    value: true,
+  },
   { aliases: { ...readAliases, endingOffsets: "end", endingTimestamp: "end" } },
 );
 
@@ -45,8 +55,8 @@ export function readKafka<K = "text", V = "text">(
     ...options
   }: KafkaReadOptions<K, V>,
 ): DataFrame<RecordShape<K, V>> {
+  checkArguments("readKafka", arguments, 2);
   const log = openLog(checkNames("readKafka", options));
-  checkDeletedRecords("readKafka", deletedRecords);
   const listTopics = topicLister(topicChoice(topic));
   const places = { start: offsetsAt("start", start), end: offsetsAt("end", end) };
   const { columns, loadSchemas, rowsOf } = recordRows<K, V>({

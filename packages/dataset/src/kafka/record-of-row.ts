@@ -1,5 +1,4 @@
-import { warnOnce } from "@tutti/stdx";
-import { DatasetError } from "../base/dataset-error.ts";
+import { DatasetError, invalidArgument } from "../base/dataset-error.ts";
 import { outputJson } from "../values/json-rows.ts";
 import { isTimestamp } from "../values/values.ts";
 import { shorten } from "../base/shorten.ts";
@@ -23,13 +22,9 @@ export interface RecordTarget {
 export function targetIn({ topic, key, value }: RecordTarget): RecordTarget {
   if (topic !== undefined && !isTopicName(topic))
     throw new DatasetError("invalid-argument", `the option topic must be a valid topic name, got ${shorten(topic)}`);
-  // Programs share one object of options between readers and writers.
   const isAvro = value instanceof AvroRecords;
   if (value !== undefined && !isAvro)
-    warnOnce(
-      "TUTTI_IGNORED_OPTION",
-      `the option value of a writer must be avro(…), got ${shorten(value)}; it is ignored`,
-    );
+    throw invalidArgument(`the option value of a writer must be avro(…), got ${shorten(value)}`);
   return { ...(isAvro && { value }), ...(topic !== undefined && { topic }), ...(key !== undefined && { key }) };
 }
 

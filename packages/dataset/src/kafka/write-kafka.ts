@@ -1,6 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { waitAtMost } from "@tutti/stdx/timers";
 import { throwIfAborted, untilAborted } from "../base/aborted.ts";
+import { checkArguments } from "../base/call-checks.ts";
 import { DatasetError, asMaybeApplied } from "../base/dataset-error.ts";
 import { shorten } from "../base/shorten.ts";
 import type { AnyFrame } from "../frame/columns/column-types.ts";
@@ -25,6 +26,7 @@ const abortMsMax = 2_000;
 
 /** Writes the rows of a frame to topics, in one transaction. If it fails, readers see none of them. */
 export async function writeKafka(frame: AnyFrame, options: KafkaWriteOptions): Promise<void> {
+  checkArguments("writeKafka", arguments, 2);
   planOf("writeKafka", frame);
   await sessionOf(frame).host.warnings.around(() => writeRecords(frame, options));
 }

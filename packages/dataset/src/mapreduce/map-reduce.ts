@@ -1,4 +1,5 @@
-import { showValue, warnOnce } from "@tutti/stdx";
+import { showValue } from "@tutti/stdx";
+import { checkArguments } from "../base/call-checks.ts";
 import { checkRdd, RddHandle } from "../rdd/api/rdd-handle.ts";
 import { checkCount, checkFunction } from "../base/check-argument.ts";
 import type { Context } from "../context.ts";
@@ -117,6 +118,7 @@ export async function mapReduce<T, K extends Key & SortKey, V, K2, V2>(
   tutti: Context,
   options: MapReduceOptions<T, K, V, K2, V2>,
 ): Promise<MapReduceResult> {
+  checkArguments("mapReduce", arguments, 2);
   const { map, combine, reduce, ...others } = checkJobOptions("mapReduce", options);
   checkFunction("mapReduce: map", map);
   if (others.reducers !== 0) checkFunction("mapReduce: reduce", reduce);
@@ -160,8 +162,6 @@ export async function runJob(tutti: Context, parts: JobParts): Promise<MapReduce
   const totals: Accumulator<Counters> = tutti.accumulator<Counters>({}, addCounters);
   const { add: report } = totals;
   const isMapOnly = reducers === 0 || openReducer === undefined;
-  if (isMapOnly && [openReducer, openCombiner, group].some((one) => one !== undefined))
-    warnings.around(() => warnOnce("TUTTI_IGNORED_OPTION", "a job with reducers: 0 does not combine, group or reduce"));
   let pairs = operate(
     input,
     mapSide({

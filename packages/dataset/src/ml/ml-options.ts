@@ -1,4 +1,4 @@
-import type { OptionNames } from "@tutti/stdx";
+import { kinds, type OptionNames } from "@tutti/stdx";
 import { optionChecker, type CheckerRules, type OptionChecker } from "../base/option-checker.ts";
 import type { FitOptions } from "./stage.ts";
 
@@ -61,4 +61,4 @@ export function mlOptionChecker<Options extends object>(
   return optionChecker(names, { ...rules, aliases: Object.fromEntries(aliases) });
 }
 
-export const checkFitOptions: OptionChecker<FitOptions> = optionChecker<FitOptions>({ signal: true });
+export const checkFitOptions: OptionChecker<FitOptions> = optionChecker<FitOptions>({ signal: kinds.signal });

@@ -1,5 +1,6 @@
 import { fileURLToPath } from "node:url";
-import { checkFlag, withWarningSink } from "@tutti/stdx";
+import { kinds, withWarningSink } from "@tutti/stdx";
+import { checkOptions } from "../base/call-checks.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import { shorten } from "../base/shorten.ts";
 import { valueCode } from "../formats/advice/advised-options.ts";
@@ -8,7 +9,7 @@ import type { PrintReaderOptions } from "./print-reader.ts";
 import { proposeCall, type ReaderCall } from "./propose-call.ts";
 
 export async function printCall(file: string | URL, { print = true, ...options }: PrintReaderOptions): Promise<string> {
-  checkFlag("printReader: print", print);
+  checkOptions("printReader", { print }, { print: kinds.flag });
   const path = file instanceof URL ? (file.protocol === "file:" ? fileURLToPath(file) : file.href) : file;
   if (typeof path !== "string" || path === "")
     throw new DatasetError(

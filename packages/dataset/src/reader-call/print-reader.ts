@@ -1,3 +1,5 @@
+import { isFromIteration } from "@tutti/stdx";
+import { checkArguments } from "../base/call-checks.ts";
 import type {
   CsvReadOptions,
   ExcelReadOptions,
@@ -28,5 +30,7 @@ export interface PrintReaderOptions extends CsvReadOptions, ExcelReadOptions, Js
  * ```
  */
 export async function printReader(path: string | URL, options: PrintReaderOptions = {}): Promise<string> {
+  checkArguments("printReader", arguments, 2);
+  if (isFromIteration(arguments)) options = {};
   return await (await import("./call-code.ts")).printCall(path, options ?? {});
 }

@@ -1,8 +1,9 @@
 import { userInfo } from "node:os";
 import { env } from "node:process";
-import { checkFlag, checkLoggerMethods, isLoopback } from "@tutti/stdx";
+import { isFromIteration, isLoopback, kinds } from "@tutti/stdx";
+import { checkArguments } from "../base/call-checks.ts";
 import { ContextWarnings } from "../base/warnings/context-warnings.ts";
-import { DatasetError, invalidArgument } from "../base/dataset-error.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
 import { shorten } from "../base/shorten.ts";
 import { assembleContext } from "../context-handle.ts";
@@ -110,8 +111,8 @@ const checkSparkOptions: OptionChecker<SparkOptions> = optionChecker<SparkOption
     reconnectMs: true,
     sqlDialect: true,
     conventions: true,
-    sqlWritesFiles: true,
-    logger: true,
+    sqlWritesFiles: kinds.flag,
+    logger: kinds.logger,
     failOnWarnings: true,
     setup: true,
     env: true,
@@ -142,6 +143,8 @@ export async function connectSpark(
   address: string = env["SPARK_REMOTE"] ?? "",
   options: SparkOptions = {},
 ): Promise<Spark> {
+  checkArguments("connectSpark", arguments, 2);
+  if (isFromIteration(arguments)) options = {};
   options ??= {};
   const warnings = new ContextWarnings(options);
   return await warnings.around(() => connect(address, options, warnings));
@@ -151,8 +154,6 @@ async function connect(address: string, options: SparkOptions, warnings: Context
   const { tls } = checkSparkOptions("connectSpark", options);
   if (typeof tls === "object") checkTls("the option tls of connectSpark", tls);
   checkConventions(options);
-  checkLoggerMethods("connectSpark", options.logger, { toError: invalidArgument });
-  checkFlag("connectSpark: sqlWritesFiles", options.sqlWritesFiles);
   const driver = createDriver(options);
   if (address === "")
     throw new DatasetError(

@@ -123,7 +123,7 @@ function directorySource(
 
 const checkTarget: OptionChecker<TableStreamTarget> = optionChecker<TableStreamTarget>(
   { table: true, format: true },
-  { isStrict: true, foreign: { partitionBy: { remedy: "create the table with PARTITIONED BY first" } } },
+  { foreign: { partitionBy: { remedy: "create the table with PARTITIONED BY first" } } },
 );
 
 /** Creates the table unless it exists. Each batch is one commit, which also stores its number. */

@@ -19,16 +19,16 @@ const checkNames: OptionChecker<StreamOptions> = optionChecker<StreamOptions>(
     eventTimeAheadMsMax: kinds.duration,
     badRecords: true,
     stopTimeoutMs: kinds.duration,
-    signal: true,
-    onProgress: true,
+    signal: kinds.signal,
+    onProgress: kinds.callback,
   },
   {
     bare: (value) => (typeof value === "string" && /[/\\]/.test(value) ? "checkpoint" : "mode"),
     foreign: {
-      checkpointLocation: { use: "checkpoint", isHarmful: Boolean },
-      checkpointDir: { use: "checkpoint", isHarmful: Boolean },
-      checkPoint: { use: "checkpoint", isHarmful: Boolean },
-      outputMode: { use: "mode", isHarmful: (value) => typeof value === "string" && value.toLowerCase() !== "append" },
+      checkpointLocation: { use: "checkpoint" },
+      checkpointDir: { use: "checkpoint" },
+      checkPoint: { use: "checkpoint" },
+      outputMode: { use: "mode" },
       queryName: { use: "name" },
       format: { remedy: "pass { directory, format } as the first argument" },
       path: { remedy: "pass { directory } as the first argument" },
@@ -68,7 +68,7 @@ export function checkStreamOptions(options: StreamOptions): void {
 
 const checkPolicyNames: OptionChecker<{ readonly deadLetters: unknown }> = optionChecker<{
   readonly deadLetters: unknown;
-}>({ deadLetters: true }, { isStrict: true });
+}>({ deadLetters: true });
 
 function checkBadRecords(policy: StreamOptions["badRecords"]): void {
   if (policy === undefined || policy === "fail" || policy === "skip") return;
@@ -77,10 +77,10 @@ function checkBadRecords(policy: StreamOptions["badRecords"]): void {
   checkPolicyNames("badRecords of writeTo", policy);
 }
 
-const checkCloseNames: OptionChecker<CloseWindows> = optionChecker<CloseWindows>(
-  { idleMs: kinds.positive, atEnd: true },
-  { isStrict: true },
-);
+const checkCloseNames: OptionChecker<CloseWindows> = optionChecker<CloseWindows>({
+  idleMs: kinds.positive,
+  atEnd: kinds.flag,
+});
 
 function checkCloseWindows({ closeWindows, trigger, checkpoint }: StreamOptions): void {
   if (closeWindows === undefined) return;

@@ -1,4 +1,5 @@
 import type { ProgressStream } from "@tutti/runtime";
+import { checkArguments } from "../base/call-checks.ts";
 import { ProgressFeed, type SourceProgress, type StreamProgress } from "../frame/streams/stream-progress.ts";
 import type { StreamQuery } from "../frame/streams/stream-query.ts";
 
@@ -21,6 +22,7 @@ import type { StreamQuery } from "../frame/streams/stream-query.ts";
  * ```
  */
 export async function showStreamProgress(query: StreamQuery, output: ProgressStream): Promise<void> {
+  checkArguments("showStreamProgress", arguments, 2);
   const isTerminal = output.isTTY === true;
   try {
     for await (const report of query.progress instanceof ProgressFeed ? query.progress.reports() : query.progress) {

@@ -1,5 +1,5 @@
-import { warnOnce } from "@tutti/stdx";
 import { checkNumber, kinds } from "@tutti/stdx";
+import { checkArguments, checkMethods } from "../base/call-checks.ts";
 import { routeWarnings } from "../base/warnings/context-warnings.ts";
 import { DatasetError, invalidArgument } from "../base/dataset-error.ts";
 import { deepCopy } from "../base/values/deep-copy.ts";
@@ -118,7 +118,7 @@ const checkAddress: OptionChecker<SocketAddress> = optionChecker<SocketAddress>(
 
 const checkTailOptions: OptionChecker<TailOptions> = optionChecker<TailOptions>(
   { start: true, bytesPerBatch: kinds.limit(1) },
-  { isStrict: true, bare: "start" },
+  { bare: "start" },
 );
 
 function checkLimit(name: string, limit: number | undefined): void {
@@ -175,6 +175,7 @@ const checkRateOptions: OptionChecker<RateOptions> = optionChecker<RateOptions>(
  * ```
  */
 export function stream(tutti: FrameSource): StreamReader {
+  checkArguments("stream", arguments, 1);
   return readerFor(sessionOf(tutti.rangeFrame(0, 0)), undefined);
 }
 
@@ -239,15 +240,7 @@ function readerFor(session: FrameSession, schema: Schema | undefined): StreamRea
   const reader = {
     schema: (columns: Struct<unknown> | Schema) => readerFor(session, declaredColumns(columns)),
     activeQueries: () => session.streams.all,
-    table(name: string, ...rest: readonly unknown[]) {
-      // `names.map(reader.table)` passes an index.
-      if (typeof rest[0] === "object")
-        warnOnce(
-          "TUTTI_IGNORED_OPTION",
-          "stream(…).table takes no options; for those of a Delta table, use schema(…).from(deltaTable(path, options))",
-        );
-      return createFrame(session, planOfNamedTable(session, name, schema));
-    },
+    table: (name: string) => createFrame(session, planOfNamedTable(session, name, schema)),
     json: files("json"),
     csv: files("csv"),
     parquet: files("parquet"),
@@ -303,5 +296,11 @@ function readerFor(session: FrameSession, schema: Schema | undefined): StreamRea
       };
     },
   };
-  return routeWarnings(reader, () => session.host.warnings) as unknown as StreamReader;
+  return routeWarnings(
+    checkMethods("stream(…)", reader, {
+      counts: { json: 2, csv: 2, parquet: 2, text: 2 },
+      hints: { table: "for the options of a Delta table, use schema(…).from(deltaTable(path, options))" },
+    }),
+    () => session.host.warnings,
+  ) as unknown as StreamReader;
 }

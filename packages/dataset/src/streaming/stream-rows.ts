@@ -1,3 +1,5 @@
+import { isFromIteration } from "@tutti/stdx";
+import { checkArguments } from "../base/call-checks.ts";
 import type { RowOf, Shape } from "../frame/columns/column-types.ts";
 import type { DataFrame } from "../frame/data-frame.ts";
 import { sessionOf } from "../frame/data-frame-handle.ts";
@@ -28,6 +30,8 @@ export function streamRows<S extends Shape>(
   frame: DataFrame<S>,
   options: StreamOptions = {},
 ): AsyncIterableIterator<RowOf<S>> {
+  checkArguments("streamRows", arguments, 2);
+  if (isFromIteration(arguments)) options = {};
   return oneByOne((leaving) =>
     streamBatches<RowOf<S>>(
       { leaving, closing: sessionOf(frame).streams.closing, stopping: options.signal },

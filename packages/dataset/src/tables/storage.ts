@@ -1,3 +1,4 @@
+import { kinds } from "@tutti/stdx";
 import { asMaybeApplied } from "../base/dataset-error.ts";
 import { reportingAbort } from "../base/aborted.ts";
 import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
@@ -72,13 +73,13 @@ export interface Storage {
   remove(file: string, options?: StorageOptions): Promise<void>;
 }
 
-const checkOptions: OptionChecker<StorageOptions> = optionChecker<StorageOptions>({ signal: true });
+const checkOptions: OptionChecker<StorageOptions> = optionChecker<StorageOptions>({ signal: kinds.signal });
 const checkListOptions: OptionChecker<StorageListOptions> = optionChecker<StorageListOptions>({
-  signal: true,
+  signal: kinds.signal,
   after: true,
 });
 const checkReadOptions: OptionChecker<StorageReadOptions> = optionChecker<StorageReadOptions>({
-  signal: true,
+  signal: kinds.signal,
   start: true,
   end: true,
 });

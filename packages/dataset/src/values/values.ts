@@ -1,5 +1,6 @@
 import { inspect } from "node:util";
 import { registerValueClass } from "@tutti/runtime";
+import { checkArguments } from "../base/call-checks.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import { isAfterMonthEnd } from "../base/values/month-end.ts";
 import { shorten } from "../base/shorten.ts";
@@ -178,6 +179,7 @@ export function isInterval(value: unknown): value is Interval {
  * ```
  */
 export function decimal(text: string): Decimal {
+  checkArguments("decimal", arguments, 1);
   const match = /^([+-]?)(\d*)(?:\.(\d*))?$/.exec(text);
   const [, sign = "", integral = "", fraction = ""] = match ?? [];
   if (
@@ -204,6 +206,7 @@ export function decimal(text: string): Decimal {
  * ```
  */
 export function timestamp(moment: Date | bigint | string): Timestamp {
+  checkArguments("timestamp", arguments, 1);
   if (typeof moment === "bigint") return createTimestamp(moment);
   if (typeof moment === "string") return timestampOfText(moment);
   const milliseconds = moment.getTime();
@@ -257,6 +260,7 @@ export function interval(parts: {
   readonly minutes?: number;
   readonly seconds?: number;
 }): Interval {
+  checkArguments("interval", arguments, 1);
   const wrong = Object.entries(parts).find(
     ([unit, value]) => !Number.isFinite(value) || (unit !== "seconds" && !Number.isInteger(value)),
   );

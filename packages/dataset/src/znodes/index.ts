@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { checkArguments } from "../base/call-checks.ts";
 import type { TriggerFunction } from "../frame/streams/stream-query.ts";
 import { News } from "../streaming/sources/news.ts";
 import type { ZnodeClient } from "./znode-client.ts";
@@ -13,6 +14,7 @@ export { znodeSink, type ZnodeSink, type ZnodeSinkOptions } from "./znode-sink.t
 
 /** Returns a trigger that starts a batch after each change at or below a node. */
 export function onChange(client: ZnodeClient, path: string): TriggerFunction {
+  checkArguments("onChange", arguments, 2);
   let watch: { readonly closing: AbortController; readonly news: News; readonly ready: Promise<void> } | undefined;
   let failure: { readonly error: unknown } | undefined;
   let queryCount = 0;

@@ -1,6 +1,7 @@
 import { posix } from "node:path";
-import { warnOnce } from "@tutti/stdx";
+import { kinds, warnOnce } from "@tutti/stdx";
 import { throwIfAborted } from "../base/aborted.ts";
+import { checkArguments } from "../base/call-checks.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import { extendMessage, extendStack } from "../base/extend-message.ts";
 import { shorten } from "../base/shorten.ts";
@@ -53,8 +54,8 @@ const conflictsMax = 10;
 const nameRemedy = "let the option name return a valid name, such as `key-${encodeURIComponent(key)}`";
 
 const checkSinkOptions: OptionChecker<ZnodeSinkOptions<never>> = optionChecker<ZnodeSinkOptions<never>>(
-  { name: true, value: true, requestBytesMax: true, deletesStale: true },
-  { bare: "name", flags: ["deletesStale"] },
+  { name: kinds.callback, value: kinds.callback, requestBytesMax: true, deletesStale: kinds.flag },
+  { bare: "name" },
 );
 
 /**
@@ -72,6 +73,7 @@ export function znodeSink<R extends object>(
   path: string,
   options: ZnodeSinkOptions<R>,
 ): ZnodeSink {
+  checkArguments("znodeSink", arguments, 3);
   checkSinkOptions("znodeSink", options);
   return perQuery(() => sinkOfQuery(client, path, options));
 }

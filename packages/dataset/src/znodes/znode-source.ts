@@ -1,6 +1,7 @@
 import { isUtf8 } from "node:buffer";
 import { createHash } from "node:crypto";
-import { warnOnce } from "@tutti/stdx";
+import { kinds, warnOnce } from "@tutti/stdx";
+import { checkArguments } from "../base/call-checks.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import { struct, t, type Int, type Struct } from "../frame/columns/schema.ts";
 import { perQuery } from "../streaming/per-query.ts";
@@ -81,8 +82,8 @@ const aheadMax = 1_000;
 const batchBytesMax = 4 * 1024 * 1024;
 
 const checkSourceOptions: OptionChecker<ZnodeSourceOptions> = optionChecker<ZnodeSourceOptions>(
-  { deletesRead: true },
-  { bare: "deletesRead", flags: ["deletesRead"] },
+  { deletesRead: kinds.flag },
+  { bare: "deletesRead" },
 );
 
 /**
@@ -95,6 +96,7 @@ export function znodeSource(
   { deletesRead }?: ZnodeSourceOptions,
 ): StreamSource<ZnodeOffset> & { readonly columns: Struct<ZnodeShape> };
 export function znodeSource(client: ZnodeClient, path: string, options?: ZnodeSourceOptions): ZnodeSource {
+  checkArguments("znodeSource", arguments, 3);
   const { deletesRead = false } = checkSourceOptions("znodeSource", options);
   return perQuery(() => sourceOfQuery(client, path, deletesRead));
 }

@@ -1,4 +1,3 @@
-import { collectWarnings } from "@tutti/testkit";
 import { afterAll, expect, expectTypeOf, test } from "vitest";
 import {
   avg,
@@ -99,14 +98,10 @@ test("a frame still fits a type that lists one of its generic methods", async ()
   expect(await unite(sales, sales).count()).toBe(4);
 });
 
-test("agg warns only of a second callback", async () => {
+test("agg takes several columns, but only one callback", async () => {
   const total = () => ({ total: sum("units") });
-  const warnings = await collectWarnings(async () => {
-    sales.agg(total);
-    sales.agg(sum("units").as("total"), avg("units").as("mean"));
-    sales.agg(...([total, total] as unknown as [typeof total]));
-  });
-  expect(warnings).toEqual([expect.stringContaining("groups.agg takes 1 argument")]);
+  expect(await sales.agg(sum("units").as("total"), avg("units").as("mean")).schema()).toHaveLength(2);
+  expect(() => sales.agg(...([total, total] as unknown as [typeof total]))).toThrow("groups.agg takes 1 argument");
 });
 
 test("agg keeps the names in a list of columns", async () => {

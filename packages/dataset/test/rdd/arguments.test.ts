@@ -109,8 +109,8 @@ test.each<[string, unknown[], RegExp]>([
   ["coalesce", [1, true], /use repartition/],
   ["union", [pairs, pairs], /chain the calls/],
   ["top", [1, first, {}, 1], /top/],
-])("%s warns of arguments that it would misread (%#)", async (method, args, advice) => {
-  expect(await collectWarnings(() => call(pairs, method, ...args))).toEqual([expect.stringMatching(advice)]);
+])("%s rejects arguments that it would misread (%#)", async (method, args, advice) => {
+  await expect(async () => call(pairs, method, ...args)).rejects.toThrow(advice);
 });
 
 test.each([

@@ -1,9 +1,8 @@
-import { readFileSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { gunzipSync, zstdDecompressSync } from "node:zlib";
 import { scratchFolder } from "@tutti/testkit";
 import { afterAll, expect, test } from "vitest";
 import { createContext } from "../../src/index.ts";
-import { collectWarnings } from "../collect-warnings.ts";
 
 const tutti = createContext({ failOnWarnings: ["TUTTI_UNPRINTABLE_ROW"] });
 afterAll(() => tutti.close());
@@ -20,12 +19,11 @@ test.each([
   expect(await tutti.textFile(folder).count()).toBe(5000);
 });
 
-test("an unknown compression is ignored with a warning", async () => {
-  const folder = `${scratchFolder()}/out`;
-  const rows = tutti.range(1, { partitionCount: 1 });
-  const { warnings } = await collectWarnings(() => rows.saveAsTextFile(folder, { compression: "snappy" as never }));
-  expect(warnings).toEqual([expect.stringContaining('compression must be one of "none", "gzip", "zstd"')]);
-  expect(readFileSync(`${folder}/part-00000`, "utf8")).toBe("0\n");
+test("an unknown compression is rejected before a file is written", async () => {
+  const folder = scratchFolder();
+  const save = async () => tutti.range(1).saveAsTextFile(`${folder}/out`, { compression: "snappy" as never });
+  await expect(save).rejects.toThrow('compression must be "none", "gzip" or "zstd"');
+  expect(readdirSync(folder)).toEqual([]);
 });
 
 test("the error for a bad line names its file, and keeps its cause", async () => {

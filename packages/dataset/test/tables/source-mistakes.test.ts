@@ -48,7 +48,7 @@ test("a split without a part is rejected", async () => {
 test("read.from rejects options, which belong to the source", () => {
   const read = tutti.read as unknown as { from: (source: unknown, options: unknown) => unknown };
   const source = sourceOf(() => []);
-  expect(() => read.from(source, { version: 0 })).toThrow("read.from takes no options");
+  expect(() => read.from(source, { version: 0 })).toThrow("pass options to the source");
 });
 
 test("a table is rejected as the source of a stream", () => {

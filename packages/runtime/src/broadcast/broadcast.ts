@@ -1,4 +1,5 @@
 import { whenUnreachable } from "@tutti/stdx";
+import { checkArguments } from "../call-checks.ts";
 import { watchGainedPrototypes } from "../codec/dictionaries.ts";
 import { RuntimeError } from "../runtime-error.ts";
 import { holdBroadcast } from "./held-broadcast.ts";
@@ -68,6 +69,7 @@ const states: States = ((globalThis as Record<symbol, States | undefined>)[Symbo
  * ```
  */
 export function broadcast<T>(value: T): Broadcast<T> {
+  checkArguments("broadcast", arguments, 1);
   const hasGained = watchGainedPrototypes();
   // An import of node:crypto would delay the start of each thread.
   const shipment: BroadcastShipment = { id: crypto.randomUUID(), payload: encodePayload(value) };

@@ -1,7 +1,8 @@
-import { checkOptions, kinds, type OptionNames, type OptionRules, showValue } from "@tutti/stdx";
+import { kinds, type OptionNames, type OptionRules, showValue } from "@tutti/stdx";
+import { checkMethods, checkOptions } from "../call-checks.ts";
 import { snapshotArguments } from "../codec/row-copier.ts";
 import type { AnyFunction } from "../core/job.ts";
-import { invalidArgument, RuntimeError } from "../runtime-error.ts";
+import { RuntimeError } from "../runtime-error.ts";
 import type { CallLane } from "./call-lane.ts";
 import type { CallLoop, NewCall, StartedCall } from "./call-loop.ts";
 import { isThenable } from "./call-notes.ts";
@@ -12,16 +13,15 @@ import { withTransfersOf } from "./moved.ts";
 import type { CallOptions, MapOptions, Submitter } from "./submitter.ts";
 
 const callNames: OptionNames<CallOptions> = {
-  signal: true,
-  timeoutMs: kinds.lenient(kinds.duration),
+  signal: kinds.signal,
+  timeoutMs: kinds.duration,
   runTimeoutMs: kinds.duration,
   retriesMax: kinds.count(),
   attemptsMax: kinds.count(1),
-  onTaskProgress: true,
+  onTaskProgress: kinds.callback,
 };
-const mapNames: OptionNames<MapOptions> = { ...callNames, concurrency: kinds.count(1), onProgress: true };
+const mapNames: OptionNames<MapOptions> = { ...callNames, concurrency: kinds.count(1), onProgress: kinds.callback };
 const callRules: OptionRules<CallOptions> = {
-  toError: invalidArgument,
   foreign: { transferList: { remedy: "wrap the argument in move() or transfer()" } },
 };
 const mapRules: OptionRules<MapOptions> = {
@@ -89,36 +89,40 @@ export function createSubmitter<Code>(
       return abandon(code, thrown);
     }
   };
-  return {
-    submit,
-    async map(items, fn, mapOptions = {}) {
-      checkFunction("map", fn);
-      checkOptions<MapOptions>("executor.map", mapOptions, mapNames, mapRules);
-      mapOptions ??= {};
-      checkValues(mapOptions);
-      const own = { ...options, ...mapOptions };
-      const overlapGroup = mapOptions.concurrency === undefined ? undefined : own;
-      const deadlines = own.timeoutMs === undefined ? undefined : new ItemDeadlines(own.timeoutMs, lane.slotCount);
-      const code = accept(fn as AnyFunction);
-      try {
-        return (await mapItems(items, {
-          signal: own.signal,
-          onProgress: mapOptions.onProgress,
-          inFlightMax: mapOptions.concurrency ?? lane.slotCount() * itemsAhead,
-          start: (item, index) => {
-            const call = { code, args: [item, index], index, overlapGroup };
-            return deadlines === undefined ? loop.start(call, own) : startWithin(deadlines, call, own);
-          },
-        })) as never;
-      } finally {
-        release(code);
-      }
+  return checkMethods<Submitter>(
+    "executor",
+    {
+      submit,
+      async map(items, fn, mapOptions = {}) {
+        checkFunction("map", fn);
+        checkOptions<MapOptions>("executor.map", mapOptions, mapNames, mapRules);
+        mapOptions ??= {};
+        checkValues(mapOptions);
+        const own = { ...options, ...mapOptions };
+        const overlapGroup = mapOptions.concurrency === undefined ? undefined : own;
+        const deadlines = own.timeoutMs === undefined ? undefined : new ItemDeadlines(own.timeoutMs, lane.slotCount);
+        const code = accept(fn as AnyFunction);
+        try {
+          return (await mapItems(items, {
+            signal: own.signal,
+            onProgress: mapOptions.onProgress,
+            inFlightMax: mapOptions.concurrency ?? lane.slotCount() * itemsAhead,
+            start: (item, index) => {
+              const call = { code, args: [item, index], index, overlapGroup };
+              return deadlines === undefined ? loop.start(call, own) : startWithin(deadlines, call, own);
+            },
+          })) as never;
+        } finally {
+          release(code);
+        }
+      },
+      withOptions: (more) => {
+        checkOptions("executor.withOptions", more, callNames, callRules);
+        return createSubmitter(lane, loop, { ...options, ...more });
+      },
     },
-    withOptions: (more) => {
-      checkOptions("executor.withOptions", more, callNames, callRules);
-      return createSubmitter(lane, loop, { ...options, ...more });
-    },
-  };
+    { counts: { submit: Infinity, map: 3 } },
+  );
 }
 
 /** Waits for the promises among some arguments. The time limit of the call begins only after them. */

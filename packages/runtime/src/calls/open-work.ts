@@ -1,5 +1,6 @@
-import { checkOptions, kinds, startDeadline } from "@tutti/stdx";
-import { invalidArgument, RuntimeError } from "../runtime-error.ts";
+import { kinds, startDeadline } from "@tutti/stdx";
+import { checkOptions } from "../call-checks.ts";
+import { RuntimeError } from "../runtime-error.ts";
 
 /** Options of `Executor.close`. */
 export interface CloseOptions {
@@ -46,12 +47,7 @@ export class OpenWork {
   async close(options: CloseOptions | undefined, end: () => Promise<void>): Promise<void> {
     // `close` may be a listener that gets the name of a signal.
     if (typeof options !== "string")
-      checkOptions(
-        "executor.close",
-        options,
-        { drainMs: kinds.orNull(kinds.duration) },
-        { toError: invalidArgument, bare: "drainMs" },
-      );
+      checkOptions("executor.close", options, { drainMs: kinds.orNull(kinds.duration) }, { bare: "drainMs" });
     const drainMs = options?.drainMs ?? 0;
     this.#isClosing = true;
     if (drainMs > 0 && this.#count > 0) {

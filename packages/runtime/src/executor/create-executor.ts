@@ -1,5 +1,5 @@
-import { checkOptions, type OptionNames } from "@tutti/stdx";
-import { checkLogger } from "../logger.ts";
+import { type OptionNames } from "@tutti/stdx";
+import { checkArguments, checkOptions } from "../call-checks.ts";
 import { createExecutorFrom } from "./base-executor.ts";
 import type { Executor } from "./executor.ts";
 import { createInProcessExecutor } from "./in-process.ts";
@@ -41,8 +41,8 @@ export const executorNames: OptionNames<ExecutorOptions> = {
  * ```
  */
 export function createExecutor(options: ExecutorOptions = {}): Executor {
+  checkArguments("createExecutor", arguments, 1);
   checkOptions("createExecutor", options, executorNames, poolRules("threads"));
-  checkLogger("createExecutor", options?.logger);
   const { threads, ...others } = options ?? {};
   if (threads === 0)
     return createInProcessExecutor({

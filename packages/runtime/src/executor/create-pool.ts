@@ -1,8 +1,8 @@
-import { checkOptions, kinds, showValue, type OptionNames } from "@tutti/stdx";
+import { kinds, showValue, type OptionNames } from "@tutti/stdx";
+import { checkArguments, checkOptions } from "../call-checks.ts";
 import { CallLoop } from "../calls/call-loop.ts";
 import { CallTimes, type Durations } from "../calls/call-times.ts";
 import type { AnyFunction } from "../core/job.ts";
-import { checkLogger } from "../logger.ts";
 import { RuntimeError } from "../runtime-error.ts";
 import { createExecutorFrom, type LocalParts } from "./base-executor.ts";
 import { executorNames, type ExecutorOptions } from "./create-executor.ts";
@@ -83,8 +83,8 @@ const poolNames: OptionNames<PoolOptions> = { ...executorNames, queuedMax: kinds
  * ```
  */
 export function createPool(options: PoolOptions = {}): Pool {
+  checkArguments("createPool", arguments, 1);
   checkOptions("createPool", options, poolNames, poolRules("threads"));
-  checkLogger("createPool", options?.logger);
   const { threads, queuedMax, idleMs, ...others } = options ?? {};
   const times = new CallTimes();
   if (threads === 0) return poolOf(openInProcessParts(others, times), times, queuedMax);
@@ -111,7 +111,7 @@ function poolOf<Block, Code>(parts: LocalParts<Block, Code>, times: CallTimes, q
     // It is not `async`, so that a waiter goes on before the caller whose call has ended can take its place.
     waitForCapacity(limits) {
       try {
-        checkOptions("pool.waitForCapacity", limits, { signal: true });
+        checkOptions("pool.waitForCapacity", limits, { signal: kinds.signal });
         loop.work.checkOpen();
         return loop.admission.wait(limits?.signal);
       } catch (thrown) {

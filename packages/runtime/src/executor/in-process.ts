@@ -1,13 +1,13 @@
 import { tmpdir } from "node:os";
 import { setImmediate } from "node:timers/promises";
-import { assert, checkOptions } from "@tutti/stdx";
+import { assert } from "@tutti/stdx";
 import { waitAtMost } from "@tutti/stdx/timers";
+import { checkArguments, checkOptions } from "../call-checks.ts";
 import type { CallTimes } from "../calls/call-times.ts";
 import { createInProcessCalls } from "../calls/in-process-calls.ts";
 import { checkClosuresWherePossible } from "../shipping/closure/capture/check-where-possible.ts";
 import { sharedPartitionOf, type AnyFunction, type JobGraph, type TaskAttempt } from "../core/job.ts";
 import { filledSlices, type SlicedBlocks } from "../core/sliced-blocks.ts";
-import { checkLogger } from "../logger.ts";
 import { watchGainedPrototypes } from "../codec/dictionaries.ts";
 import { notesOf } from "../jobs/task-notes.ts";
 import { RuntimeError } from "../runtime-error.ts";
@@ -43,8 +43,8 @@ type RowBlock = readonly unknown[] | SpilledBlock;
  * ```
  */
 export function createInProcessExecutor(options: StateOptions = {}): Executor {
+  checkArguments("createInProcessExecutor", arguments, 1);
   checkOptions("createInProcessExecutor", options, stateNames);
-  checkLogger("createInProcessExecutor", options?.logger);
   return createExecutorFrom(openInProcessParts(options ?? {}));
 }
 

@@ -1,10 +1,9 @@
-import { checkOptions, kinds, type OptionNames, type OptionRules } from "@tutti/stdx";
-import { invalidArgument } from "../runtime-error.ts";
+import { kinds, type OptionNames, type OptionRules } from "@tutti/stdx";
+import { checkOptions } from "../call-checks.ts";
 import type { RunOptions } from "../jobs/job-result.ts";
 
-const runNames: OptionNames<RunOptions> = { signal: true, timeoutMs: kinds.lenient(kinds.duration) };
+const runNames: OptionNames<RunOptions> = { signal: kinds.signal, timeoutMs: kinds.duration };
 const runRules: OptionRules<RunOptions> = {
-  toError: invalidArgument,
   bare: (value) => (typeof value === "number" ? "timeoutMs" : undefined),
 };
 
@@ -19,7 +18,6 @@ export function poolRules<Options extends { readonly heapBytesMax?: number }>(
   threads: keyof Options & string,
 ): OptionRules<Options> {
   return {
-    toError: invalidArgument,
     bare: threads,
     foreign: {
       maxThreads: { use: threads },

@@ -1,11 +1,11 @@
 import { tmpdir, totalmem } from "node:os";
-import { assert, checkNumber, checkOptions, kinds, type OptionNames } from "@tutti/stdx";
+import { assert, checkNumber, kinds, type OptionNames } from "@tutti/stdx";
+import { checkArguments, checkOptions } from "../call-checks.ts";
 import type { SentFunction } from "../calls/function-table.ts";
 import { createThreadCalls } from "../threads/pool/thread-calls.ts";
 import { captureWithState } from "../shipping/closure/capture/capture.ts";
 import { sharedPartitionOf, type JobGraph } from "../core/job.ts";
 import type { Launch } from "../core/scheduler.ts";
-import { checkLogger } from "../logger.ts";
 import { invalidArgument, RuntimeError } from "../runtime-error.ts";
 import { createExecutorFrom, type LocalParts } from "./base-executor.ts";
 import { createBlockStore, type BlockStore } from "../blocks/block-store.ts";
@@ -86,8 +86,8 @@ export interface ThreadExecutorOptions extends StateOptions {
  * ```
  */
 export function createThreadExecutor(options: ThreadExecutorOptions = {}): Executor {
+  checkArguments("createThreadExecutor", arguments, 1);
   checkOptions("createThreadExecutor", options, optionNames, poolRules("threadsMax"));
-  checkLogger("createThreadExecutor", options?.logger);
   return createExecutorFrom(openThreadParts(options ?? {}, "threadsMax"));
 }
 
@@ -100,9 +100,9 @@ export function openThreadParts(
   const threadsMax = options.threadsMax ?? defaultThreadCount();
   checkNumber(sizeName, threadsMax, kinds.count(sizeName === "threads" ? 0 : 1, 1024), invalidArgument);
   const memoryBytesMax = options.memoryBytesMax ?? defaultMemoryBytes(threadsMax);
-  checkNumber("memoryBytesMax", memoryBytesMax, kinds.lenient(kinds.number(0)), invalidArgument);
+  checkNumber("memoryBytesMax", memoryBytesMax, kinds.number(0), invalidArgument);
   const heapBytesMax = options.heapBytesMax ?? defaultHeapBytes(threadsMax);
-  checkNumber("heapBytesMax", heapBytesMax ?? Infinity, kinds.lenient(kinds.number(heapBytesMin)), invalidArgument);
+  checkNumber("heapBytesMax", heapBytesMax ?? Infinity, kinds.number(heapBytesMin), invalidArgument);
   const state = threadStateOf(options);
   const watch = createStateWatch({ ...state, isRemote: false });
   const preferredBytes = Math.min(workBytesMax, memoryBytesMax / (workShare * threadsMax));

@@ -1,9 +1,11 @@
 import { guardListeners, type EventNames } from "@tutti/stdx";
 import { EventEmitter } from "eventemitter3";
 import type { JobEvents } from "../core/job-events.ts";
+import { invalidArgument } from "../runtime-error.ts";
 
 const eventNames: EventNames<JobEvents> = {
   owner: "an executor or a context",
+  toError: invalidArgument,
   names: {
     jobStarted: true,
     stageStarted: true,

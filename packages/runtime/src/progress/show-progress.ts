@@ -1,3 +1,4 @@
+import { checkArguments } from "../call-checks.ts";
 import type { JobEvents } from "../core/job-events.ts";
 import type { EventSource } from "../executor/executor.ts";
 
@@ -40,6 +41,7 @@ interface StageProgress {
  * ```
  */
 export function showProgress(events: EventSource<JobEvents>, stream: ProgressStream): () => void {
+  checkArguments("showProgress", arguments, 2);
   const running = new Map<string, StageProgress>();
   const isTerminal = stream.isTTY === true;
   let paintedAtMs = -Infinity;

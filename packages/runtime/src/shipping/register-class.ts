@@ -1,4 +1,5 @@
-import { checkOptions, showValue } from "@tutti/stdx";
+import { kinds, showValue } from "@tutti/stdx";
+import { checkArguments, checkOptions } from "../call-checks.ts";
 import { classRegistry, type ClassCodec, type RegisteredClass } from "../codec/registered-classes.ts";
 import { restoredPrototypes } from "../codec/serialized-values.ts";
 import { invalidArgument } from "../runtime-error.ts";
@@ -28,6 +29,7 @@ export function registerClass<T extends object, Data>(
   type: { readonly prototype: T },
   codec?: ClassCodec<T, Data>,
 ): void {
+  checkArguments("registerClass", arguments, 3);
   if (typeof name !== "string" || name === "")
     throw invalidArgument(`registerClass: name must be a non-empty string, got ${showValue(name)}`);
   const prototype: unknown = type?.prototype;
@@ -40,7 +42,7 @@ export function registerClass<T extends object, Data>(
     throw invalidArgument(
       `registerClass: the codec must have the functions encode and decode, got ${showValue(codec)}`,
     );
-  else checkOptions("registerClass", codec, { encode: true, decode: true });
+  else checkOptions("registerClass", codec, { encode: kinds.callback, decode: kinds.callback });
   const registered = { name, type, codec } as RegisteredClass;
   classRegistry.byName.set(name, registered);
   classRegistry.byPrototype.set(type.prototype, registered);

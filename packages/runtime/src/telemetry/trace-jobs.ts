@@ -1,5 +1,5 @@
 import type { Context, Span, Tracer } from "@opentelemetry/api";
-import { checkOptions } from "@tutti/stdx";
+import { checkArguments, checkOptions } from "../call-checks.ts";
 import type { JobEvents } from "../core/job-events.ts";
 import type { TaskAttempt } from "../core/job.ts";
 import type { EventSource } from "../executor/executor.ts";
@@ -30,6 +30,7 @@ export interface TraceJobsOptions {
  * ```
  */
 export async function traceJobs(events: EventSource<JobEvents>, options: TraceJobsOptions = {}): Promise<() => void> {
+  checkArguments("traceJobs", arguments, 2);
   options ??= {};
   checkOptions("traceJobs", options, { tracer: true });
   const api = await loadApi();

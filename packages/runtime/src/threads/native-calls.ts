@@ -1,10 +1,11 @@
-import { checkOptions, type OptionNames } from "@tutti/stdx";
+import { kinds, type OptionNames } from "@tutti/stdx";
+import { checkOptions } from "../call-checks.ts";
 import { RuntimeError } from "../runtime-error.ts";
 import { joinProcessEnd, type EndState } from "./process-end.ts";
 import { threadPoolSize } from "./thread-pool-size.ts";
 import { beatWord, callbackWord, callsWord, createThreadWords, endingWord, ownThreadWords } from "./thread-words.ts";
 
-const callNames: OptionNames<NativeCall> = { interrupt: true, callsBack: true };
+const callNames: OptionNames<NativeCall> = { interrupt: kinds.callback, callsBack: kinds.flag };
 
 /**
  * Options of a call into a native addon, which apply if its thread must end.

@@ -1,7 +1,8 @@
-import { checkOptions, showValue } from "@tutti/stdx";
-import { checkLogger, invalidOptions } from "../client/option-checks.ts";
+import { kinds, showValue } from "@tutti/stdx";
+import { checkArguments, checkOptions } from "../call-checks.ts";
 import type { Logger } from "../ports/logger.ts";
 import { connectCluster, connectOptionNames, type ConnectOptions } from "../remote/connect-topics.ts";
+import { invalidOptions } from "../topics-error.ts";
 
 /** Options of `backUpTopics`. The `logger` also receives the progress. */
 export interface BackupOptions extends ConnectOptions {
@@ -59,12 +60,8 @@ export async function backUpTopics(
   address: string | readonly string[],
   options: BackupOptions,
 ): Promise<BackupSummary> {
-  checkOptions(
-    "backUpTopics",
-    options,
-    { ...connectOptionNames, directory: true, signal: true },
-    { toError: invalidOptions, isStrict: true },
-  );
+  checkArguments("backUpTopics", arguments, 2);
+  checkOptions("backUpTopics", options, { ...connectOptionNames, directory: true, signal: kinds.signal });
   checkDirectoryName("backUpTopics", "directory", options?.directory);
   const { directory: _, signal: __, ...connection } = options;
   const { writeBackup } = await import("./write-backup.ts");
@@ -88,16 +85,11 @@ export async function backUpTopics(
  * ```
  */
 export async function restoreTopics(backup: string, options: RestoreOptions): Promise<BackupSummary> {
+  checkArguments("restoreTopics", arguments, 2);
   const caller = "restoreTopics";
-  checkOptions(
-    caller,
-    options,
-    { directory: true, id: true, servers: true, logger: true },
-    { toError: invalidOptions, isStrict: true },
-  );
+  checkOptions(caller, options, { directory: true, id: true, servers: true, logger: kinds.logger });
   checkDirectoryName(caller, "the backup", backup);
   checkDirectoryName(caller, "directory", options?.directory);
-  checkLogger(caller, options);
   const { id, servers } = options;
   if ((id !== undefined || servers !== undefined) && !(servers instanceof Map && servers.has(id)))
     throw invalidOptions(

@@ -2,7 +2,7 @@ import { parseArgs } from "node:util";
 import { warnOfOtherOwner } from "@tutti/consensus";
 import { shutdownSignal } from "@tutti/stdx/server";
 import { type BackupSummary, backUpTopics, restoreTopics } from "../backup/backup-api.ts";
-import { invalidOptions } from "../client/option-checks.ts";
+import { invalidOptions } from "../topics-error.ts";
 import { clientFlags, connectionOf, printLine, stderrLogger } from "./client-flags.ts";
 import { ensembleTargetOf, serveFlags } from "./serve-options.ts";
 

@@ -1,7 +1,7 @@
 import { lineLogger } from "@tutti/stdx";
-import { invalidOptions } from "../client/option-checks.ts";
 import type { Logger } from "../ports/logger.ts";
 import type { ConnectOptions, SaslLogin } from "../remote/connect-topics.ts";
+import { invalidOptions } from "../topics-error.ts";
 import { readFlagFile } from "./security-flags.ts";
 import { numberOf } from "./serve-options.ts";
 

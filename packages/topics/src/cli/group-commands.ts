@@ -1,9 +1,8 @@
 import { parseArgs } from "node:util";
 import { isConfirmed, printRows } from "@tutti/consensus";
-import { invalidOptions } from "../client/option-checks.ts";
 import type { PortableTopics, ResetOptions } from "../client/topics.ts";
 import { connectTopics } from "../remote/connect-topics.ts";
-import { TopicsError } from "../topics-error.ts";
+import { invalidOptions, TopicsError } from "../topics-error.ts";
 import { clientFlags, connectionOf, printLine } from "./client-flags.ts";
 import { numberOf } from "./serve-options.ts";
 

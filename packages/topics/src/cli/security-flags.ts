@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
-import { invalidOptions } from "../client/option-checks.ts";
 import type { SaslMechanism, SecurityOptions, ServerSasl, ServerTls } from "../server/security/security-options.ts";
+import { invalidOptions } from "../topics-error.ts";
 
 const valueFlags = [
   "tls-cert",

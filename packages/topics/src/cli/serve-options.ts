@@ -2,9 +2,9 @@ import { parseArgs } from "node:util";
 import type { EnsembleProgram, EnsembleTarget } from "@tutti/consensus";
 import { lineLogger, withoutBrackets } from "@tutti/stdx";
 import { readTextSecret } from "@tutti/stdx/server";
-import { invalidOptions } from "../client/option-checks.ts";
 import type { KafkaMemberOptions, KafkaMemberServer } from "../server/start-kafka-member.ts";
 import type { KafkaServerOptions } from "../server/start-kafka-server.ts";
+import { invalidOptions } from "../topics-error.ts";
 import { readFlagFile, securityFlags, securityOptionsOf, tlsOf } from "./security-flags.ts";
 import { addressFormat } from "../server/address-format.ts";
 

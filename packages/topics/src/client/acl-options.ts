@@ -1,7 +1,8 @@
-import { checkOptions, type OptionNames, showValue, warnOnce } from "@tutti/stdx";
+import { type OptionNames, showValue, warnOnce } from "@tutti/stdx";
 import { completeAcl, parseAclHost } from "../broker/acl-checks.ts";
+import { checkOptions } from "../call-checks.ts";
 import { type Acl, aclChoices, aclFields, type AclFilter, clusterName, type NewAcl } from "../core/acl.ts";
-import { invalidOptions } from "./option-checks.ts";
+import { invalidOptions } from "../topics-error.ts";
 
 const names = Object.fromEntries(aclFields.map((field) => [field, true])) as OptionNames<AclFilter>;
 
@@ -20,8 +21,6 @@ export function resolveAclFilter(caller: string, given: AclFilter): AclFilter {
   if (typeof given !== "object" || given === null || Array.isArray(given))
     throw invalidOptions(`${caller} takes an object with fields of an ACL, got ${showValue(given)}`);
   checkOptions(caller, given, names, {
-    toError: invalidOptions,
-    isStrict: true,
     foreign: { permissionType: { use: "permission" }, resourcePatternType: { use: "patternType" } },
   });
   const entries = aclFields

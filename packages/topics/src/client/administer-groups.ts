@@ -1,6 +1,7 @@
-import { checkOptions, showValue } from "@tutti/stdx";
+import { kinds, showValue } from "@tutti/stdx";
+import { checkOptions } from "../call-checks.ts";
 import { withMaybeApplied } from "./maybe-applied.ts";
-import { TopicsError } from "../topics-error.ts";
+import { invalidOptions, TopicsError } from "../topics-error.ts";
 import {
   type Backend,
   beginCall,
@@ -10,7 +11,7 @@ import {
   type Positions,
   type TopicIdentity,
 } from "./backend.ts";
-import { checkGroupName, invalidOptions } from "./option-checks.ts";
+import { checkGroupName } from "./option-checks.ts";
 import type { GroupDescription, RecordPosition, ResetOptions } from "./topics.ts";
 
 export async function fetchGroups(
@@ -75,12 +76,7 @@ export async function resetGroupOffsets(
   if (typeof options !== "object" || options === null)
     throw invalidOptions(`${caller} takes options such as { to: "start" }, got ${showValue(options)}`);
   // An ignored option could reset more partitions than the caller means.
-  checkOptions(
-    caller,
-    options,
-    { to: true, partition: true, isDryRun: true },
-    { toError: invalidOptions, isStrict: true },
-  );
+  checkOptions(caller, options, { to: true, partition: true, isDryRun: kinds.flag });
   const scope = beginCall();
   const targets = await findTargets(backend, topic, options, scope);
   if ((await backend.groups.describe(group, scope))?.memberIds.length) throw notEmpty(group);

@@ -1,6 +1,8 @@
-import { checkOptions, type OptionNames, type OptionRules, showValue } from "@tutti/stdx";
+import { kinds, type OptionNames, type OptionRules, showValue } from "@tutti/stdx";
 import { checkTopicName } from "../broker/topic.ts";
-import { checkConsumeOptions, checkGroupName, checkPresent, invalidOptions } from "./option-checks.ts";
+import { checkOptions } from "../call-checks.ts";
+import { invalidOptions } from "../topics-error.ts";
+import { checkConsumeOptions, checkGroupName, checkPresent } from "./option-checks.ts";
 import type { HandlerOptions, RetryOptions } from "./topics.ts";
 
 const caller = "topic.consume";
@@ -9,16 +11,14 @@ const handlerNames: OptionNames<HandlerOptions> = {
   from: true,
   sessionTimeoutMs: true,
   recordTimeoutMs: true,
-  signal: true,
+  signal: kinds.signal,
   concurrency: true,
   retry: true,
   deadLetterTopic: true,
   shutdownTimeoutMs: true,
-  onFailure: true,
+  onFailure: kinds.callback,
 };
 const handlerRules: OptionRules<HandlerOptions> = {
-  toError: invalidOptions,
-  isStrict: true,
   foreign: {
     groupId: { use: "group" },
     partitionsConsumedConcurrently: { use: "concurrency" },
@@ -33,7 +33,7 @@ const retryNames: OptionNames<RetryOptions> = {
   attemptsMax: true,
   firstDelayMs: true,
   delayMsMax: true,
-  isRetryable: true,
+  isRetryable: kinds.callback,
 };
 
 function check(name: string, value: unknown, rule: string, isValid: (value: never) => boolean): void {
@@ -49,7 +49,7 @@ export function checkHandlerOptions(options: HandlerOptions, topic: string): voi
   checkGroupName(caller, options.group);
   checkConsumeOptions(common);
   check("retry", retry, "an object such as { attemptsMax: 5 }", (one) => typeof one === "object");
-  checkOptions(`${caller}: retry`, retry, retryNames, { toError: invalidOptions, isStrict: true });
+  checkOptions(`${caller}: retry`, retry, retryNames);
   const { attemptsMax, firstDelayMs, delayMsMax, isRetryable } = retry ?? {};
   for (const [name, value] of Object.entries({ concurrency, attemptsMax }))
     check(

@@ -2,12 +2,13 @@ import type { Clock } from "@tutti/consensus";
 import { checkNumber, kinds, warnLate } from "@tutti/stdx";
 import type { Broker } from "../broker/broker.ts";
 import { openBroker } from "../broker/open-broker.ts";
+import { checkArguments } from "../call-checks.ts";
 import { createMemoryStore } from "../log/memory-store.ts";
 import { idleClock } from "../node/idle-clock.ts";
 import type { LogStore } from "../ports/log-files.ts";
-import { TopicsError } from "../topics-error.ts";
+import { invalidOptions, TopicsError } from "../topics-error.ts";
 import { describeTopic, localBackend } from "./local-backend.ts";
-import { checkTopicsOptions, invalidOptions, orNone } from "./option-checks.ts";
+import { checkTopicsOptions, orNone } from "./option-checks.ts";
 import { resolveLogger } from "./resolve-logger.ts";
 import type { Topics, TopicsOptions } from "./topics.ts";
 import { createTopicsApi } from "./topics-api.ts";
@@ -47,6 +48,7 @@ async function openDirectory(directory: string, options: TopicsOptions): Promise
  * ```
  */
 export async function openTopics(options: TopicsOptions = {}): Promise<Topics> {
+  checkArguments("openTopics", arguments, 1);
   checkTopicsOptions(options);
   return openCheckedTopics(orNone(options));
 }
@@ -54,7 +56,7 @@ export async function openTopics(options: TopicsOptions = {}): Promise<Topics> {
 /** Opens topics for a caller that has checked the names of the options. */
 export async function openCheckedTopics(options: TopicsOptions): Promise<Topics> {
   const { directory, durability = "process", cleanEveryMs = cleanEveryMsDefault } = options;
-  checkNumber("cleanEveryMs", cleanEveryMs, kinds.lenient(kinds.number(1)), invalidOptions);
+  checkNumber("cleanEveryMs", cleanEveryMs, kinds.number(1), invalidOptions);
   if (durability !== "process" && durability !== "disk") {
     throw new TopicsError(
       "invalid-options",
@@ -62,13 +64,7 @@ export async function openCheckedTopics(options: TopicsOptions): Promise<Topics>
     );
   }
   if (directory === undefined && durability === "disk")
-    warnLate(
-      "TUTTI_IGNORED_OPTION",
-      "durability has no effect without directory; the topics are kept in memory",
-      options.logger,
-    );
-  if (directory === undefined && options.diskReserveBytes !== undefined)
-    warnLate("TUTTI_IGNORED_OPTION", "diskReserveBytes has no effect without directory", options.logger);
+    throw invalidOptions('durability "disk" requires the option directory; without one, topics are kept in memory');
   const store = directory === undefined ? createMemoryStore() : await openDirectory(directory, options);
   return openTopicsIn(store, options);
 }

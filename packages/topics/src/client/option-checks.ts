@@ -1,19 +1,10 @@
-import {
-  checkLoggerMethods,
-  checkOptions,
-  type ForeignOption,
-  kinds,
-  type OptionNames,
-  type OptionRules,
-  showValue,
-  warnOnce,
-} from "@tutti/stdx";
+import { type ForeignOption, kinds, type OptionNames, type OptionRules, showValue, warnOnce } from "@tutti/stdx";
+import { checkOptions } from "../call-checks.ts";
 import { listSettings } from "../core/topic-settings.ts";
 import { compressions } from "../log/compression.ts";
-import { TopicsError } from "../topics-error.ts";
+import { invalidOptions, TopicsError } from "../topics-error.ts";
 import { failuresOf } from "./producer-failures.ts";
 import type {
-  Compression,
   ConsumeOptions,
   NewRecord,
   OffsetOptions,
@@ -30,10 +21,6 @@ import type {
 type TopicChange = Parameters<Topics["alterTopic"]>[1];
 type AnyRecord = NewRecord<unknown, unknown>;
 
-export function invalidOptions(message: string): TopicsError {
-  return new TopicsError("invalid-options", message);
-}
-
 /** Returns options that may be left out. Untyped code may pass null for none. */
 export function orNone<Options extends object>(options: Options | null | undefined): Partial<Options> {
   return options ?? {};
@@ -47,24 +34,23 @@ export function checkPresent(caller: string, argument: unknown, field: string): 
 
 export const topicsOptionNames: OptionNames<TopicsOptions> = {
   directory: true,
-  durability: true,
+  durability: kinds.oneOf("process", "disk"),
   diskReserveBytes: kinds.orNull(kinds.count()),
   // `openCheckedTopics` checks it, because a server ignores it if it gets open topics.
   cleanEveryMs: true,
-  onWarning: true,
-  logger: true,
+  onWarning: kinds.callback,
+  logger: kinds.logger,
 };
 
 const remoteRemedy = "to reach a server, use connectTopics(address)";
-const addressOption: ForeignOption<TopicsOptions> = { remedy: remoteRemedy, isHarmful: () => true };
+const addressOption: ForeignOption<TopicsOptions> = { remedy: remoteRemedy };
 const topicsRules: OptionRules<TopicsOptions> = {
-  toError: invalidOptions,
   foreign: {
     address: addressOption,
     brokers: addressOption,
     bootstrapBrokers: { remedy: remoteRemedy },
     "bootstrap.servers": { remedy: remoteRemedy },
-    dataDir: { use: "directory", isHarmful: () => true },
+    dataDir: { use: "directory" },
     path: { use: "directory" },
   },
 };
@@ -81,11 +67,6 @@ export function checkTopicsOptions(options: TopicsOptions): void {
     );
   }
   checkOptions("openTopics", options, topicsOptionNames, topicsRules);
-  checkLogger("openTopics", options);
-}
-
-export function checkLogger(caller: string, options: Pick<TopicsOptions, "logger">): void {
-  checkLoggerMethods(caller, orNone(options).logger, { toError: invalidOptions });
 }
 
 function isPath(text: string): boolean {
@@ -97,13 +78,12 @@ const topicNames: OptionNames<TopicOptions<unknown, unknown>> = {
   settings: true,
   key: true,
   value: true,
-  compression: true,
-  mustExist: true,
-  replicationFactor: true,
+  compression: kinds.oneOf(...Object.keys(compressions)),
+  mustExist: kinds.flag,
+  replicationFactor: kinds.count(1, 2 ** 15 - 1),
 };
 const changeNames: OptionNames<TopicChange> = { partitions: true, settings: true };
 const topicRules: OptionRules<Pick<TopicChange, "partitions" | "settings">> = {
-  toError: invalidOptions,
   bare: "partitions",
   foreign: {
     numPartitions: { use: "partitions" },
@@ -118,22 +98,8 @@ export function checkTopicOptions(options: Pick<TopicOptions<unknown, unknown>, 
   const { key, value } = options;
   for (const [name, codec] of Object.entries({ key, value })) {
     if (!codec || typeof codec.encode === "function" || typeof codec.decode === "function") continue;
-    warnOnce(
-      "TUTTI_IGNORED_OPTION",
-      `topics.openTopic: ${name} must be a codec, such as json() or bytes, got ${showValue(codec)}`,
-    );
+    throw invalidOptions(`topics.openTopic: ${name} must be a codec, such as json() or bytes, got ${showValue(codec)}`);
   }
-}
-
-/** An unknown compression only causes a warning, because the records are the same without it. */
-export function resolveCompression(compression: Compression | undefined): Compression | undefined {
-  if (compression === undefined || Object.hasOwn(compressions, compression)) return compression;
-  const names = Object.keys(compressions).join(", ");
-  warnOnce(
-    "TUTTI_IGNORED_OPTION",
-    `topics.openTopic: compression must be one of ${names}, got ${shown(compression)}; using "none"`,
-  );
-  return undefined;
 }
 
 export function checkTopicNames(names: unknown): void {
@@ -145,15 +111,6 @@ export function checkTopicNames(names: unknown): void {
 export function checkGroupName(caller: string, group: unknown): void {
   if (typeof group === "string" && group !== "") return;
   throw new TopicsError("invalid-group", `${caller}: group must be a non-empty string, got ${showValue(group)}`);
-}
-
-/** Only warns, because topics in this process take any value for the name of a group. */
-export function warnOfGroupName(caller: string, group: unknown): void {
-  if (typeof group === "string") return;
-  warnOnce(
-    "TUTTI_LIKELY_MISTAKE",
-    `${caller}: group must be a string, got ${showValue(group)}; all consumers without a name share one group`,
-  );
 }
 
 export function checkOffsetOptions(options: OffsetOptions): void {
@@ -196,9 +153,8 @@ export function checkProducerOptions(options: ProducerOptions): void {
   checkOptions("topics.openProducer", options, producerNames);
 }
 
-const readNames: OptionNames<ReadOptions> = { partition: true, from: true, to: true, signal: true };
+const readNames: OptionNames<ReadOptions> = { partition: true, from: true, to: true, signal: kinds.signal };
 const readRules: OptionRules<ReadOptions> = {
-  toError: invalidOptions,
   foreign: { offset: { use: "from" }, fromBeginning: { use: "from" } },
 };
 
@@ -213,14 +169,13 @@ export function checkReadOptions(options: ReadOptions): void {
 
 const consumeNames: OptionNames<ConsumeOptions> = {
   group: true,
-  from: true,
+  from: kinds.oneOf("start", "end"),
   sessionTimeoutMs: true,
   recordTimeoutMs: true,
   producer: true,
-  signal: true,
+  signal: kinds.signal,
 };
 const consumeRules: OptionRules<ConsumeOptions> = {
-  toError: invalidOptions,
   bare: "group",
   foreign: {
     groupId: { use: "group" },
@@ -241,15 +196,9 @@ const consumeRules: OptionRules<ConsumeOptions> = {
 export function checkConsumeOptions(options: ConsumeOptions): void {
   checkPresent("topic.consume", options, "group");
   checkOptions("topic.consume", options, consumeNames, consumeRules);
-  warnOfGroupName("topic.consume", options.group);
+  checkGroupName("topic.consume", options.group);
   if (options.producer != null && failuresOf(options.producer) === undefined)
-    warnOnce(
-      "TUTTI_IGNORED_OPTION",
-      "topic.consume: producer must be an object returned by openProducer; without one, the loop commits its records itself",
-    );
-  const from: unknown = options.from ?? "start";
-  if (from === "start" || from === "end") return;
-  warnOnce("TUTTI_IGNORED_OPTION", `topic.consume: from must be "start" or "end", got ${shown(from)}; using "start"`);
+    throw invalidOptions("topic.consume: producer must be an object returned by openProducer");
 }
 
 const recordNames: OptionNames<AnyRecord> = {
@@ -261,7 +210,6 @@ const recordNames: OptionNames<AnyRecord> = {
 };
 const consumedNames: OptionNames<TopicRecord> = { ...recordNames, topic: true, offset: true, headerList: true };
 const recordRules: OptionRules<AnyRecord> = {
-  toError: invalidOptions,
   bare: "value",
   foreign: {
     messages: { remedy: "pass one record to send, or an array of records to sendAll" },
@@ -269,7 +217,7 @@ const recordRules: OptionRules<AnyRecord> = {
   },
 };
 
-/** Warns about unknown fields. A program may forward a record that it has read, with all its fields. */
+/** Throws for unknown fields. A program may forward a record that it has read, with all its fields. */
 export function checkRecord(caller: string, record: AnyRecord): void {
   checkPresent(caller, record, "value");
   const isConsumed = (record as Partial<TopicRecord> | undefined)?.headerList !== undefined;
@@ -291,36 +239,15 @@ export function checkRecords(caller: string, records: readonly AnyRecord[]): voi
   if (Array.isArray(records)) for (const record of records as readonly AnyRecord[]) checkRecord(caller, record);
 }
 
-/** Warns of options after the records. A number is the index that `Array.map` passes. */
-export function checkNoOptions(
-  caller: string,
-  surplus: unknown,
-  remedy: string = "set key, partition and headers in the record",
-): void {
-  if (typeof surplus !== "object" || surplus === null) return;
-  warnOnce("TUTTI_IGNORED_OPTION", `${caller} ignores its second argument; ${remedy}`);
-}
+const sendNames: OptionNames<SendOptions> = { signal: kinds.signal };
+const inRecord = { remedy: "set it in the record" };
+const sendRules: OptionRules<SendOptions> = { foreign: { key: inRecord, partition: inRecord, headers: inRecord } };
 
+/** A number is the index that `Array.map` passes. */
 export function signalOfSend(caller: string, options: SendOptions | number | undefined): AbortSignal | undefined {
-  if (typeof options !== "object" || options === null) return undefined;
-  const { signal, ...others } = options;
-  const isSignal = typeof signal?.addEventListener === "function";
-  if (Object.keys(others).length > 0 || options instanceof AbortSignal || (signal && !isSignal))
-    warnOnce(
-      "TUTTI_IGNORED_OPTION",
-      `${caller} takes only { signal: AbortSignal } from its second argument; set key, partition and headers in the record`,
-    );
-  return isSignal ? signal : undefined;
-}
-
-/** Returns the number to request. undefined: the servers' default. */
-export function resolveReplicationFactor(factor: number | undefined): number | undefined {
-  if (factor === undefined || (Number.isInteger(factor) && factor >= 1 && factor < 2 ** 15)) return factor;
-  warnOnce(
-    "TUTTI_IGNORED_OPTION",
-    `topics.openTopic: replicationFactor must be a positive integer, got ${shown(factor)}`,
-  );
-  return undefined;
+  if (typeof options === "number") return undefined;
+  checkOptions(caller, options, sendNames, sendRules);
+  return options?.signal ?? undefined;
 }
 
 function shown(value: unknown): string {

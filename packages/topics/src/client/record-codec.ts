@@ -1,5 +1,6 @@
 import { isUtf8 } from "node:buffer";
 import { isError, warnLate } from "@tutti/stdx";
+import { checkArguments } from "../call-checks.ts";
 import { TopicsError } from "../topics-error.ts";
 
 /** Converts keys or values to bytes, and back. */
@@ -136,6 +137,7 @@ function jsonOf(value: unknown): string {
 
 /** JSON in UTF-8. Pass `parse` to check the values. Without it, the type is not checked. */
 export function json<Value>(parse: (value: unknown) => Value = (value) => value as Value): RecordCodec<Value> {
+  checkArguments("json", arguments, 1);
   return {
     encode: (value) => encoder.encode(jsonOf(value)),
     decode: (encoded) => {

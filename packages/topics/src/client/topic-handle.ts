@@ -1,9 +1,10 @@
-import { isError, raceAbort, withLogger } from "@tutti/stdx";
+import { isError, raceAbort, showValue, withLogger } from "@tutti/stdx";
+import { checkMethods } from "../call-checks.ts";
 import { isMaybeApplied, withMaybeApplied } from "./maybe-applied.ts";
 import type { Isolation } from "../broker/partition.ts";
 import { type VisibleRecord, visibleRecords } from "../broker/visible-records.ts";
 import type { KeyedTurns } from "../broker/keyed-turns.ts";
-import { abortedError, errorAt, TopicsError, unknownTopic } from "../topics-error.ts";
+import { abortedError, errorAt, invalidOptions, TopicsError, unknownTopic } from "../topics-error.ts";
 import { commitGroupOffsets, resetGroupOffsets } from "./administer-groups.ts";
 import {
   beginCall,
@@ -47,7 +48,6 @@ import type {
 import {
   checkConsumeOptions,
   checkGroupName,
-  checkNoOptions,
   checkOffsetOptions,
   checkReadOptions,
   checkRecord,
@@ -269,7 +269,8 @@ export class TopicHandle<Value, Key> implements Topic<Value, Key> {
     const { backend, handlers: running } = this.#parts;
     if (typeof handler !== "function") {
       checkConsumeOptions(options);
-      checkNoOptions("topic.consume", handler, "a handler must be a function");
+      if (handler !== undefined)
+        throw invalidOptions(`topic.consume: a handler must be a function, got ${showValue(handler)}`);
       const failures = failuresOf((options as ConsumeOptions).producer);
       const reader = new GroupReader(backend, this.name, options, { failures });
       return new ConsumerHandle(reader, this.#decode, options.signal);
@@ -357,3 +358,5 @@ function withPlace(thrown: unknown, place: string): unknown {
   if (isError(thrown)) Reflect.set(thrown, "message", `${thrown.message} (${place})`);
   return thrown;
 }
+
+checkMethods("topic", TopicHandle.prototype);

@@ -1,6 +1,7 @@
 import { deadlineSignal, withLogger } from "@tutti/stdx";
 import { checkTopicName } from "../broker/topic.ts";
 import { KeyedTurns } from "../broker/keyed-turns.ts";
+import { checkMethods } from "../call-checks.ts";
 import { unknownTopic } from "../topics-error.ts";
 import { resolveAclFilter, resolveAcls } from "./acl-options.ts";
 import { fetchGroups } from "./administer-groups.ts";
@@ -12,8 +13,6 @@ import {
   checkTopicNames,
   checkTopicOptions,
   orNone,
-  resolveCompression,
-  resolveReplicationFactor,
   warnOfOtherOptions,
 } from "./option-checks.ts";
 import { text } from "./record-codec.ts";
@@ -72,54 +71,56 @@ export function createTopicsApi(backend: Backend, listTopics: Topics["listTopics
     await backend.close();
   };
   const close = (): Promise<void> => (closing ??= closeAll());
-  return {
-    ...administrationOf(backend),
-    openTopic: async (name, given) => {
-      const options = orNone(given);
-      checkTopicName(name);
-      withLogger(backend.logger, () => checkTopicOptions(options));
-      const { partitions = 1, settings = {}, value, key } = options;
-      const compression = withLogger(backend.logger, () => resolveCompression(options.compression));
-      const replicaCount = withLogger(backend.logger, () => resolveReplicationFactor(options.replicationFactor));
-      const scope = beginCall();
-      const [existing] = await backend.describeTopics([name], scope);
-      if (existing === undefined && options.mustExist) throw unknownTopic(name);
-      if (existing === undefined) await backend.ensureTopic(name, { partitions, settings, replicaCount }, scope);
-      else withLogger(backend.logger, () => warnOfOtherOptions(existing, options));
-      const actual = backend.replicaCountOf(name) ?? Infinity;
-      if (actual < (replicaCount ?? 0))
-        backend.warn(
-          "TUTTI_IGNORED_OPTION",
-          `topics.openTopic: topic ${name} has the replicationFactor ${actual}, not ${replicaCount}, because ${existing ? "it exists" : "there are too few servers"}`,
+  return checkMethods<Topics>(
+    "topics",
+    {
+      ...administrationOf(backend),
+      openTopic: async (name, given) => {
+        const options = orNone(given);
+        checkTopicName(name);
+        checkTopicOptions(options);
+        const { partitions = 1, settings = {}, value, key, compression, replicationFactor: replicaCount } = options;
+        const scope = beginCall();
+        const [existing] = await backend.describeTopics([name], scope);
+        if (existing === undefined && options.mustExist) throw unknownTopic(name);
+        if (existing === undefined) await backend.ensureTopic(name, { partitions, settings, replicaCount }, scope);
+        else withLogger(backend.logger, () => warnOfOtherOptions(existing, options));
+        const actual = backend.replicaCountOf(name) ?? Infinity;
+        if (actual < (replicaCount ?? 0))
+          backend.warn(
+            "TUTTI_IGNORED_OPTION",
+            `topics.openTopic: topic ${name} has the replicationFactor ${actual}, not ${replicaCount}, because ${existing ? "it exists" : "there are too few servers"}`,
+          );
+        // Without codecs both types are strings.
+        return new TopicHandle(name, {
+          backend,
+          handlers,
+          sends,
+          compression,
+          value: (value ?? text) as NonNullable<typeof value>,
+          key: (key ?? text) as NonNullable<typeof key>,
+        });
+      },
+      alterTopic: (name, change) => {
+        checkTopicChange(change);
+        return withName(name, () =>
+          backend.alterTopic(name, { partitions: change.partitions, changes: change.settings }),
         );
-      // Without codecs both types are strings.
-      return new TopicHandle(name, {
-        backend,
-        handlers,
-        sends,
-        compression,
-        value: (value ?? text) as NonNullable<typeof value>,
-        key: (key ?? text) as NonNullable<typeof key>,
-      });
+      },
+      deleteTopic: (name) => withName(name, () => backend.deleteTopic(name)),
+      listTopics,
+      fetchTopics: async (names) => {
+        checkTopicNames(names);
+        return backend.describeTopics(names ?? undefined);
+      },
+      openProducer: (transactionalId, options = {}) => {
+        checkProducerOptions(options);
+        const { timeoutMs = transactionTimeoutMs } = orNone(options);
+        return openTransactionalProducer(backend, { transactionalId, timeoutMs });
+      },
+      close,
+      [Symbol.asyncDispose]: close,
     },
-    alterTopic: (name, change) => {
-      checkTopicChange(change);
-      return withName(name, () =>
-        backend.alterTopic(name, { partitions: change.partitions, changes: change.settings }),
-      );
-    },
-    deleteTopic: (name) => withName(name, () => backend.deleteTopic(name)),
-    listTopics,
-    fetchTopics: async (names) => {
-      checkTopicNames(names);
-      return backend.describeTopics(names ?? undefined);
-    },
-    openProducer: (transactionalId, options = {}) => {
-      checkProducerOptions(options);
-      const { timeoutMs = transactionTimeoutMs } = orNone(options);
-      return openTransactionalProducer(backend, { transactionalId, timeoutMs });
-    },
-    close,
-    [Symbol.asyncDispose]: close,
-  };
+    { counts: { openProducer: 2, close: Infinity } },
+  );
 }

@@ -13,7 +13,7 @@ import type {
   Transaction,
   TransactionalProducer,
 } from "./topics.ts";
-import { checkRecord, checkRecordPlace, checkRecords, warnOfGroupName } from "./option-checks.ts";
+import { checkGroupName, checkRecord, checkRecordPlace, checkRecords } from "./option-checks.ts";
 import { TransactionOffsets, type TransactionParts } from "./transaction-offsets.ts";
 
 /** Opens a producer. Fences an earlier one with the same id. */
@@ -122,8 +122,8 @@ class OpenTransaction implements Transaction {
   }
 
   commitRecord(group: string, record: Pick<TopicRecord, "topic" | "partition" | "offset">): Promise<void> {
-    warnOfGroupName("transaction.commitRecord", group);
     return this.#track(async () => {
+      checkGroupName("transaction.commitRecord", group);
       checkRecordPlace("transaction.commitRecord", record);
       const { topic, partition, offset } = record;
       await this.#offsets.add(record, { group, topic, partition: Number(partition), offset: Number(offset) + 1 });

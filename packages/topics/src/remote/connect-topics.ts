@@ -1,7 +1,7 @@
 import type { ConnectionOptions } from "node:tls";
 import {
-  checkOptions,
   guardLogger,
+  isFromIteration,
   type HostPort,
   kinds,
   type OptionNames,
@@ -9,9 +9,11 @@ import {
   parseAddress,
   showValue,
 } from "@tutti/stdx";
-import { checkLogger, invalidOptions, orNone } from "../client/option-checks.ts";
+import { checkArguments, checkOptions } from "../call-checks.ts";
+import { orNone } from "../client/option-checks.ts";
 import type { PortableTopics } from "../client/topics.ts";
 import type { Logger } from "../ports/logger.ts";
+import { invalidOptions } from "../topics-error.ts";
 
 /** A secret, or a function that returns it when a connection needs it. */
 export type SaslSecret = string | (() => string | Promise<string>);
@@ -57,12 +59,10 @@ export const connectOptionNames: OptionNames<ConnectOptions> = {
   clientId: true,
   connectTimeoutMs: kinds.duration,
   timeoutMs: kinds.duration,
-  logger: true,
+  logger: kinds.logger,
 };
 /** An ignored option could send a password or records without encryption. */
 const optionRules: OptionRules<ConnectOptions> = {
-  toError: invalidOptions,
-  isStrict: true,
   foreign: {
     ssl: { use: "tls" },
     username: { use: "sasl" },
@@ -129,6 +129,8 @@ export async function connectTopics(
   address: string | readonly string[],
   options: ConnectOptions = {},
 ): Promise<PortableTopics> {
+  checkArguments("connectTopics", arguments, 2);
+  if (isFromIteration(arguments)) options = {};
   const cluster = await connectCluster(address, options);
   return (await import("./remote-backend.ts")).remoteTopics(cluster);
 }
@@ -141,7 +143,6 @@ export async function connectCluster(
   const servers = parseServers(address);
   checkOptions("connectTopics", options, connectOptionNames, optionRules);
   const { tls, sasl, clientId = "tutti", connectTimeoutMs = 5000, timeoutMs, logger } = orNone(options);
-  checkLogger("connectTopics", options);
   if (tls !== undefined && typeof tls !== "boolean" && typeof tls !== "object")
     throw invalidOptions(`connectTopics: tls must be true, false or options of tls.connect, got a ${typeof tls}`);
   const login = sasl ? checkedLogin(sasl) : undefined;

@@ -1,10 +1,9 @@
 import { processClock, warnLate } from "@tutti/stdx";
 import type { Backend } from "../client/backend.ts";
-import { invalidOptions } from "../client/option-checks.ts";
 import type { PortableTopics } from "../client/topics.ts";
 import { createTopicsApi } from "../client/topics-api.ts";
 import { noUuid } from "../protocol/codec.ts";
-import { closedError } from "../topics-error.ts";
+import { closedError, invalidOptions } from "../topics-error.ts";
 import type { Cluster } from "./cluster.ts";
 import { RecordSender } from "./record-sender.ts";
 import { remoteAcls } from "./remote-acls.ts";

@@ -1,13 +1,13 @@
 import { createMutex, showValue } from "@tutti/stdx";
 import type { ProducerChannel } from "../client/backend.ts";
 import type { PendingBatch } from "../client/build-batches.ts";
-import { checkGroupName, invalidOptions } from "../client/option-checks.ts";
+import { checkGroupName } from "../client/option-checks.ts";
 import type { MemberRequest } from "../core/group.ts";
 import type { PendingOffset, ProducerIdentity, TopicPartition } from "../core/transaction.ts";
 import { errorNumbers } from "../protocol/error-numbers.ts";
 import type { PartitionErrors } from "../protocol/group-requests.ts";
 import type { Requests } from "../protocol/requests.ts";
-import { TopicsError } from "../topics-error.ts";
+import { invalidOptions, TopicsError } from "../topics-error.ts";
 import { checkResponse, coordinatorKinds } from "./cluster.ts";
 import type { Deadline } from "./deadline.ts";
 import { RecordSender, type SenderParts } from "./record-sender.ts";

@@ -1,5 +1,5 @@
-import { checkOptions, formatAddress, kinds } from "@tutti/stdx";
-import { invalidOptions } from "../client/option-checks.ts";
+import { formatAddress, kinds } from "@tutti/stdx";
+import { checkOptions } from "../call-checks.ts";
 import { listen } from "./listen-for-clients.ts";
 import { healthOf, metricsOf, type WatchedServer } from "./metrics.ts";
 
@@ -39,7 +39,7 @@ const connectionsMax = 64;
 
 export function checkMetricsOptions(options: MetricsOptions | undefined): void {
   const names = { port: kinds.orNull(kinds.port), host: true };
-  checkOptions("metrics", options, names, { toError: invalidOptions, bare: "port" });
+  checkOptions("metrics", options, names, { bare: "port" });
 }
 
 function pageOf(path: string | undefined, server: WatchedServer): readonly [status: number, body: string] {

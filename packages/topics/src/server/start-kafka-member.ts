@@ -1,7 +1,8 @@
 import type { EnsembleTiming, LinkProblem, MemberAddress, TransportTls } from "@tutti/consensus";
-import { checkOptions, kinds, type OptionNames, type OptionRules } from "@tutti/stdx";
+import { kinds, type OptionNames, type OptionRules } from "@tutti/stdx";
+import { checkArguments, checkOptions } from "../call-checks.ts";
 import { TopicsError } from "../topics-error.ts";
-import { checkLogger, checkPresent, invalidOptions } from "../client/option-checks.ts";
+import { checkPresent } from "../client/option-checks.ts";
 import type { PortableTopics } from "../client/topics.ts";
 import type { Logger } from "../ports/logger.ts";
 import { foreignAclOptions } from "./access/client-access.ts";
@@ -97,24 +98,23 @@ const optionNames: OptionNames<KafkaMemberOptions> = {
   listenHost: true,
   secret: true,
   acceptedSecret: true,
-  isNetworkTrusted: true,
-  bootstrap: true,
+  isNetworkTrusted: kinds.flag,
+  bootstrap: kinds.flag,
   silenceMs: timeLimit,
   joinTimeoutMs: timeLimit,
   diskStallMs: timeLimit,
   partitionsOfNewTopics: kinds.count(0, Infinity),
   cleanEveryMs: true,
-  onWarning: true,
-  onLinkProblem: true,
+  onWarning: kinds.callback,
+  onLinkProblem: kinds.callback,
   linkTls: true,
-  logger: true,
+  logger: kinds.logger,
   metrics: true,
   fetchMemoryBytes: kinds.orNull(kinds.count(1)),
   diskReserveBytes: kinds.orNull(kinds.count()),
   ...securityOptionNames,
 };
 const optionRules: OptionRules<KafkaMemberOptions> = {
-  toError: invalidOptions,
   foreign: {
     dataDir: { use: "directory" },
     durability: { remedy: "an ensemble always syncs records to disk" },
@@ -154,6 +154,7 @@ function ownServer(options: KafkaMemberOptions): KafkaMemberServer {
  * ```
  */
 export async function startKafkaMember(options: KafkaMemberOptions): Promise<KafkaMember> {
+  checkArguments("startKafkaMember", arguments, 1);
   return startMemberUntil(options, undefined);
 }
 
@@ -166,7 +167,6 @@ export async function startMemberUntil(
   checkPresent("startKafkaMember", options, "id, servers and directory");
   checkOptions("startKafkaMember", options, optionNames, optionRules);
   const own = ownServer(options);
-  checkLogger("startKafkaMember", options);
   checkMetricsOptions(options.metrics);
   for (const server of options.servers.values())
     checkOptions("startKafkaMember: an entry of servers", server, serverNames);

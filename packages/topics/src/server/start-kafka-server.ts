@@ -1,18 +1,11 @@
-import {
-  checkOptions,
-  formatAddress,
-  type HostPort,
-  kinds,
-  type OptionNames,
-  type OptionRules,
-  parseAddress,
-} from "@tutti/stdx";
+import { formatAddress, type HostPort, kinds, type OptionNames, type OptionRules, parseAddress } from "@tutti/stdx";
 import type { Broker } from "../broker/broker.ts";
+import { checkArguments, checkOptions } from "../call-checks.ts";
 import { brokerOf, openCheckedTopics } from "../client/open-topics.ts";
 import { resolveLogger } from "../client/resolve-logger.ts";
 import type { Topics, TopicsOptions } from "../client/topics.ts";
 import { soundMembers } from "../cluster/member-view.ts";
-import { TopicsError } from "../topics-error.ts";
+import { invalidOptions, TopicsError } from "../topics-error.ts";
 import { foreignAclOptions, superUsersOf } from "./access/client-access.ts";
 import type { ConnectionOptions } from "./connection.ts";
 import { FetchBudget } from "./fetch-budget.ts";
@@ -21,7 +14,7 @@ import { checkMetricsOptions, type MetricsOptions, type Monitoring, openMonitori
 import { RequestLatencies } from "./request-latencies.ts";
 import type { SecurityOptions, ServerSasl, ServerTls } from "./security/security-options.ts";
 import type { ServedNode } from "./served-node.ts";
-import { checkLogger, invalidOptions, orNone, topicsOptionNames } from "../client/option-checks.ts";
+import { orNone, topicsOptionNames } from "../client/option-checks.ts";
 
 /** Options of `startKafkaServer`. */
 export interface KafkaServerOptions extends TopicsOptions, SecurityOptions {
@@ -83,10 +76,9 @@ export const serverOptionNames: OptionNames<KafkaServerOptions> = {
   partitionsOfNewTopics: kinds.count(0, Infinity),
 };
 const optionRules: OptionRules<KafkaServerOptions> = {
-  toError: invalidOptions,
   bare: "port",
   foreign: {
-    dataDir: { use: "directory", isHarmful: (_, { topics }) => topics === undefined },
+    dataDir: { use: "directory" },
     address: { remedy: "use host and port" },
     ssl: { use: "tls" },
     ...foreignAclOptions,
@@ -113,6 +105,7 @@ function parseAdvertised(address: string): HostPort {
  * ```
  */
 export async function startKafkaServer(options: KafkaServerOptions = {}): Promise<KafkaServer> {
+  checkArguments("startKafkaServer", arguments, 1);
   checkOptions("startKafkaServer", options, serverOptionNames, optionRules);
   return startInterceptedServer(orNone(options), {});
 }
@@ -125,7 +118,6 @@ export async function startInterceptedServer(
   if (options.topics !== undefined && options.directory !== undefined)
     throw invalidOptions("topics and directory are mutually exclusive");
   const superUsers = superUsersOf(options.acls);
-  checkLogger("startKafkaServer", options);
   checkMetricsOptions(options.metrics);
   const { host = "127.0.0.1", port = 0, advertisedAddress } = options;
   const advertised = advertisedAddress === undefined ? undefined : parseAdvertised(advertisedAddress);

@@ -1,6 +1,7 @@
-import { checkOptions, pause, warnOnce } from "@tutti/stdx";
+import { pause } from "@tutti/stdx";
+import { checkArguments, checkOptions } from "../call-checks.ts";
 import { brokerOf, openTopicsIn } from "../client/open-topics.ts";
-import { invalidOptions, orNone } from "../client/option-checks.ts";
+import { orNone } from "../client/option-checks.ts";
 import { createMemoryStore } from "../log/memory-store.ts";
 import type { RequestName } from "../protocol/requests.ts";
 import type { RequestFate } from "../server/connection.ts";
@@ -62,15 +63,9 @@ export interface TestServer extends KafkaServer {
 export async function startTestServer(
   options: Omit<KafkaServerOptions, "topics" | "directory"> = {},
 ): Promise<TestServer> {
-  checkOptions("startTestServer", options, optionNames, { toError: invalidOptions });
+  checkArguments("startTestServer", arguments, 1);
+  checkOptions("startTestServer", options, optionNames);
   const given = orNone(options);
-  const durability: string = given.durability ?? "process";
-  if (durability !== "process" && durability !== "disk") {
-    warnOnce(
-      "TUTTI_IGNORED_OPTION",
-      `startTestServer: durability must be "process" or "disk", got "${durability}"; using "process"`,
-    );
-  }
   const store = new FaultyStore(createMemoryStore());
   const topics = await openTopicsIn(store, given);
   const fates = new Map<RequestName, RequestFate[]>();

@@ -13,12 +13,9 @@ test("bytes for a topic of strings cause a warning unless they are a Buffer of U
   expect(await valuesOf(topic)).toEqual(["ü", "x", "x"]);
 });
 
-test("an unknown compression causes a warning, and the records are stored without one", async () => {
+test("an unknown compression is rejected", async () => {
   await using topics = await openTopics();
-  const send = async (): Promise<unknown> =>
-    (await topics.openTopic("t", { compression: "brotli" as never })).send({ value: "x" });
-  expect(await collectWarnings(send)).toEqual([expect.stringContaining('got "brotli"; using "none"')]);
-  expect(await valuesOf(await topics.openTopic("t"))).toEqual(["x"]);
+  await expect(topics.openTopic("t", { compression: "brotli" as never })).rejects.toThrow('got "brotli"');
 });
 
 test("read stops at a Date, takes null for all partitions, and rejects bounds that it cannot use", async () => {
@@ -48,20 +45,14 @@ test("a name that is no string is rejected before it reaches a server", async ()
       ["invalid-group", () => topic.consume({ group: name }).next()],
       ["invalid-group", () => producer.transact((transaction) => transaction.commitRecord(name, record))],
     ] as const)
-      await expect(call()).rejects.toMatchObject({ code });
+      await expect(async () => call()).rejects.toMatchObject({ code });
   }
 });
 
 test("a missing group, a codec that is not called and the arguments of kafkajs are named", async () => {
   await using topics = await openTopics();
   const topic = await topics.openTopic("t");
-  const warnings = await collectWarnings(async () => {
-    await topic.consume({ group: null } as never).close();
-    await topics.openTopic("t", { value: json as never });
-  });
-  expect(warnings).toEqual([
-    expect.stringContaining("group must be a string, got null"),
-    expect.stringContaining("value must be a codec"),
-  ]);
+  expect(() => topic.consume({ group: null } as never)).toThrow("group must be a non-empty string, got null");
+  await expect(topics.openTopic("t", { value: json as never })).rejects.toThrow("value must be a codec");
   await expect(async () => topic.sendAll({ messages: [] } as never)).rejects.toThrow("takes an array of records");
 });

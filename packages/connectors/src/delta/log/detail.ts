@@ -1,3 +1,4 @@
+import { kinds } from "@tutti/stdx";
 import { checkStoreOptions } from "../../shared/check-store-options.ts";
 import { readCheckpoint } from "./checkpoint.ts";
 import { notATable, type DeltaLog } from "./delta-log.ts";
@@ -41,7 +42,7 @@ export interface DeltaDetail {
 }
 
 export async function readDetail(log: DeltaLog, options: { readonly signal?: AbortSignal }): Promise<DeltaDetail> {
-  checkStoreOptions("detail", options, { names: { signal: true } });
+  checkStoreOptions("detail", options, { names: { signal: kinds.signal } });
   const { root } = log;
   const { signal } = options;
   const snapshot = await log.snapshot({ signal });

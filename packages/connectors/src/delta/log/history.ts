@@ -26,7 +26,7 @@ export interface DeltaHistoryEntry extends Readonly<Record<string, unknown>> {
 }
 
 export async function readHistory(root: string, options: DeltaHistoryOptions): Promise<readonly DeltaHistoryEntry[]> {
-  checkStoreOptions("history", options, { names: { limit: kinds.count(), signal: true } });
+  checkStoreOptions("history", options, { names: { limit: kinds.count(), signal: kinds.signal } });
   const { limit, signal } = options;
   const { commits, checkpoints } = await listLog({ root, signal });
   if (commits.length + checkpoints.size === 0) throw notATable(root);

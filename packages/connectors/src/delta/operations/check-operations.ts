@@ -1,6 +1,6 @@
 import type { QueryOptions } from "@tutti/dataset";
 import { kinds, showValue } from "@tutti/stdx";
-import { checkColumnNames, checkFlags, checkStoreOptions, invalidArgument } from "../../shared/check-store-options.ts";
+import { checkColumnNames, checkStoreOptions, invalidArgument } from "../../shared/check-store-options.ts";
 import type { Strings } from "../log/actions.ts";
 import type {
   DeltaDeleteOptions,
@@ -12,7 +12,7 @@ import type {
 } from "./operation-options.ts";
 import { propertyForms, propertyOf } from "../log/table-properties.ts";
 
-const queryNames = { signal: true, timeoutMs: true, onProgress: true } as const;
+const queryNames = { signal: kinds.signal, timeoutMs: true, onProgress: kinds.callback } as const;
 const whereNames = { predicate: { use: "where" }, condition: { use: "where" } } as const;
 
 function checkExpression(option: string, value: unknown): void {
@@ -105,12 +105,11 @@ export function checkVacuum(options: DeltaVacuumOptions): void {
     names: {
       ...queryNames,
       retentionHours: kinds.finite(kinds.number(0)),
-      dryRun: true,
-      enforceRetentionDuration: true,
+      dryRun: kinds.flag,
+      enforceRetentionDuration: kinds.flag,
     },
   });
   const { dryRun, enforceRetentionDuration } = options;
-  checkFlags("vacuum", { dryRun, enforceRetentionDuration });
 }
 
 /** Rejects Delta's properties that this package would not apply, or that need another protocol. */

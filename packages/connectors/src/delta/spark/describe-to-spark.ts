@@ -1,4 +1,5 @@
 import { DatasetError, type Schema, type SparkCluster, type SparkTable, type WriteJob } from "@tutti/dataset";
+import { checkUpsertMode } from "../../shared/check-store-options.ts";
 import { quoted } from "../../shared/quoted.ts";
 import { findByName } from "../../shared/find-by-name.ts";
 import { failureSql, notOnSpark } from "../../shared/spark-errors.ts";
@@ -6,7 +7,7 @@ import { timeMsOf } from "../../shared/time-ms-of.ts";
 import { foreignFiles } from "../operations/begin-write.ts";
 import { conflict, identityOf, retryConflicts, tableExists } from "../operations/conflicts.ts";
 import { notATable } from "../log/delta-log.ts";
-import { checkLatest, checkMode, warnOfStreamOptions, type DeltaOptions } from "../delta-options.ts";
+import { checkLatest, checkMode, checkBatchRead, type DeltaOptions } from "../delta-options.ts";
 import { layoutOf } from "../file-write.ts";
 import { repeatedKeyMessage, upsertPlan } from "../operations/upsert.ts";
 import { keptMetadata, newMetadata } from "../operations/write-metadata.ts";
@@ -41,7 +42,7 @@ export function describeToSpark(root: string, options: DeltaOptions): SparkTable
   return {
     jar: deltaJar,
     async open({ query }, cluster) {
-      warnOfStreamOptions(options);
+      checkBatchRead(options);
       const schemaAt = async (versionAsOf: number | undefined): Promise<Schema> =>
         (await findSchema(sourceOf(root, { versionAsOf }), cluster)) ?? Promise.reject(notATable(root));
       const latest = await schemaAt(undefined);
@@ -57,6 +58,7 @@ export function describeToSpark(root: string, options: DeltaOptions): SparkTable
       };
     },
     write(job, writer) {
+      checkUpsertMode("deltaTable", job, options.upsertKey);
       const attempt = (): Promise<number> => write({ root, job, writer }, options);
       return job.mode === "overwrite" ? attempt() : retryConflicts(attempt, job.signal);
     },
@@ -98,7 +100,7 @@ async function findTarget(
   options: DeltaOptions & Pick<WriteJob, "mode">,
 ): Promise<Schema | undefined> {
   checkLatest(options);
-  checkMode(root, options.mode, options);
+  checkMode(options.mode, options);
   tableSql(root);
   const schema = await findSchema(sourceOf(root), cluster);
   if (schema !== undefined) return schema;

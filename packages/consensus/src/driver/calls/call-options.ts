@@ -1,8 +1,9 @@
-import { checkOptions, type OptionNames, warnOnce } from "@tutti/stdx";
-import { ConsensusError } from "../../consensus-error.ts";
+import { kinds, type OptionNames } from "@tutti/stdx";
+import { checkOptions } from "../../call-checks.ts";
+import { ConsensusError, invalidOptions } from "../../consensus-error.ts";
 import type { CallOptions, ProposeOptions, ReconfigureOptions } from "../replica.ts";
 
-const callNames: OptionNames<CallOptions> = { signal: true, timeoutMs: true };
+const callNames: OptionNames<CallOptions> = { signal: kinds.signal, timeoutMs: true };
 const proposeNames: OptionNames<ProposeOptions> = { ...callNames, request: true, idempotencyKey: true };
 const requestNames: OptionNames<NonNullable<ProposeOptions["request"]>> = { client: true, sequence: true };
 
@@ -11,16 +12,14 @@ export function checkCallOptions(caller: string, options: CallOptions): void {
 }
 
 export function checkReconfigureOptions(options: ReconfigureOptions): void {
-  checkOptions("replica.reconfigure", options, { ...proposeNames, requireInStep: true }, { flags: ["requireInStep"] });
+  checkOptions("replica.reconfigure", options, { ...proposeNames, requireInStep: kinds.flag });
   checkOptions("the option request", options.request, requestNames);
-  if (options.idempotencyKey !== undefined) warnOfIgnoredKey("replica.reconfigure");
+  if (options.idempotencyKey !== undefined) throw unsupportedKey("replica.reconfigure");
 }
 
-export function warnOfIgnoredKey(caller: string): void {
-  const effect = "so a repeated call is applied again; use request";
-  warnOnce(
-    "TUTTI_IGNORED_OPTION",
-    `${caller} ignores idempotencyKey, which only the commands of a typed machine have, ${effect}`,
+export function unsupportedKey(caller: string): ConsensusError {
+  return invalidOptions(
+    `${caller} has no option idempotencyKey, which only the commands of a typed machine have; use request`,
   );
 }
 

@@ -1,7 +1,9 @@
-import { assert, checkOptions, messageOf, type OptionNames, type Prng } from "@tutti/stdx";
+import { assert, kinds, messageOf, type OptionNames, type Prng } from "@tutti/stdx";
+import { checkOptions } from "../../call-checks.ts";
 import { membersOf } from "../../core/configuration.ts";
 import { requestKey, type NodeId, type ProposalRequest } from "../../core/entry.ts";
 import type { ReplicaMessage } from "../../core/messages.ts";
+import { zabNames } from "../../driver/protocol.ts";
 import { Checker, type ReplicaChecker } from "../checker.ts";
 import { createEventQueue, type EventQueue } from "../event-queue.ts";
 import type { PlantedFault, SimProtocol } from "../faults/faults.ts";
@@ -26,7 +28,7 @@ import { streamOf } from "../stream-of.ts";
 import { createTrace, type Trace } from "../trace.ts";
 import { createSimNetwork, type SimNetwork } from "../sim-network.ts";
 import { simTiming } from "../sim-timing.ts";
-import { zabDefaults, type ZabOptions } from "../../core/zab/zab-options.ts";
+import { type ZabOptions } from "../../core/zab/zab-options.ts";
 
 const optionNames: OptionNames<SimulationOptions> = {
   seed: true,
@@ -36,11 +38,11 @@ const optionNames: OptionNames<SimulationOptions> = {
   durationMs: true,
   healMs: true,
   eventsMin: true,
-  reconfigures: true,
-  submits: true,
+  reconfigures: kinds.flag,
+  submits: kinds.flag,
   plant: true,
   script: true,
-  trace: true,
+  trace: kinds.flag,
   zab: true,
 };
 
@@ -142,7 +144,7 @@ interface World {
  */
 export function simulate(options: SimulationOptions): SimulationReport {
   checkOptions("simulate", options, optionNames);
-  checkOptions("simulate: zab", options.zab, zabDefaults);
+  checkOptions("simulate: zab", options.zab, zabNames);
   return runSimulation(options);
 }
 

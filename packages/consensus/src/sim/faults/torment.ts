@@ -1,4 +1,5 @@
-import { checkOptions, type OptionNames } from "@tutti/stdx";
+import { kinds, type OptionNames } from "@tutti/stdx";
+import { checkOptions } from "../../call-checks.ts";
 import type { LoggedConfiguration, Members } from "../../core/configuration.ts";
 import type { NodeId } from "../../core/entry.ts";
 import type { CoreStatus } from "../../core/replica-core.ts";
@@ -13,9 +14,9 @@ const optionNames: OptionNames<TormentOptions> = {
   world: true,
   members: true,
   endMs: true,
-  statusOf: true,
-  onFault: true,
-  losesFiles: true,
+  statusOf: kinds.callback,
+  onFault: kinds.callback,
+  losesFiles: kinds.flag,
 };
 
 /** Options of {@link createTorment}. */

@@ -1,9 +1,11 @@
-import { assert, checkOptions, messageOf, type OptionNames, type Prng } from "@tutti/stdx";
+import { assert, kinds, messageOf, type OptionNames, type Prng } from "@tutti/stdx";
+import { checkOptions } from "../../call-checks.ts";
 import { membersOf } from "../../core/configuration.ts";
 import { requestKey, type NodeId } from "../../core/entry.ts";
 import type { ReplicaMessage } from "../../core/messages.ts";
 import { zabDefaults, type ZabOptions } from "../../core/zab/zab-options.ts";
 import type { Machine } from "../../driver/machine/machine.ts";
+import { zabNames } from "../../driver/protocol.ts";
 import { tickMsDefault } from "../../driver/ticks-of.ts";
 import { TypedCompanion } from "../../typed/typed-companion.ts";
 import { Checker } from "../checker.ts";
@@ -56,18 +58,18 @@ const optionNames: OptionNames<StackOptions<Machine>> = {
   durationMs: true,
   healMs: true,
   eventsMin: true,
-  reconfigures: true,
-  slow: true,
+  reconfigures: kinds.flag,
+  slow: kinds.flag,
   roundTripMsMax: true,
-  overloads: true,
-  machineForms: true,
-  losesFiles: true,
-  restarts: true,
+  overloads: kinds.flag,
+  machineForms: kinds.flag,
+  losesFiles: kinds.flag,
+  restarts: kinds.flag,
   workload: true,
   wire: true,
   plant: true,
   script: true,
-  trace: true,
+  trace: kinds.flag,
   zab: true,
 };
 
@@ -195,6 +197,7 @@ interface Stack<M extends Machine> {
  */
 export async function simulateStack<M extends Machine>(options: StackOptions<M>): Promise<StackReport> {
   checkOptions("simulateStack", options, optionNames);
+  checkOptions("simulateStack: zab", options.zab, zabNames);
   if (options.slow === true && (options.roundTripMsMax !== undefined || options.overloads === true))
     throw new RangeError("slow cannot be combined with roundTripMsMax or overloads; use separate runs");
   const hasOtherTrials = options.slow === true || options.roundTripMsMax !== undefined || options.overloads === true;

@@ -1,4 +1,5 @@
-import { checkOptions, type Prng } from "@tutti/stdx";
+import { kinds, type Prng } from "@tutti/stdx";
+import { checkOptions } from "../../call-checks.ts";
 import { invalidOptions } from "../../consensus-error.ts";
 import type { Machine } from "../../driver/machine/machine.ts";
 import { encodeCall } from "../../typed/call-format.ts";
@@ -54,7 +55,11 @@ export function createTypedWorkload<State extends object, Own extends Commands<S
   definition: MachineDefinition<State, Own>,
   options: TypedWorkloadOptions<State, Own>,
 ): StackWorkload<Machine> {
-  checkOptions("createTypedWorkload", options, { call: true, invariant: true, earlierVersions: true });
+  checkOptions("createTypedWorkload", options, {
+    call: kinds.callback,
+    invariant: kinds.callback,
+    earlierVersions: true,
+  });
   const { call, invariant, earlierVersions = [] } = options;
   const definitions = [...earlierVersions, definition].map((one) => defineMachine(one as AnyDefinition));
   const numbers = definitions.map(({ codeVersion = 1 }) => codeVersion);

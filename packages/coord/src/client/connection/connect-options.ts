@@ -1,9 +1,7 @@
-import { guardLogger, kinds, type OptionNames, problemsOfNumbers } from "@tutti/stdx";
-import { CoordError } from "../../coord-error.ts";
+import { guardLogger, kinds, type OptionNames } from "@tutti/stdx";
 import type { Logger } from "../../ports/logger.ts";
 import type { Acl } from "../../protocol/records.ts";
 import { checkAcl } from "../session/acls.ts";
-import { checkLogger } from "./check-logger.ts";
 import { checkTls, type ClientTls } from "./socket-channel.ts";
 
 /** Options of a session. All are optional. */
@@ -86,7 +84,7 @@ export interface ResolvedConnectOptions extends Required<Defaulted> {
 const int32Max = 0x7fff_ffff;
 
 const positiveInt32 = kinds.count(1, int32Max);
-const numberKinds = {
+export const connectOptionNames: OptionNames<ConnectOptions> = {
   sessionTimeoutMs: positiveInt32,
   connectTimeoutMs: positiveInt32,
   callsMax: positiveInt32,
@@ -94,9 +92,20 @@ const numberKinds = {
   replyBytesMax: positiveInt32,
   backoffMs: positiveInt32,
   backoffMsMax: positiveInt32,
-} satisfies Partial<OptionNames<ResolvedConnectOptions>>;
+  seed: kinds.number(-Infinity),
+  allowReadOnly: kinds.flag,
+  renew: kinds.flag,
+  unref: kinds.flag,
+  logger: kinds.logger,
+  signal: kinds.signal,
+  chroot: kinds.text,
+  auth: true,
+  sasl: true,
+  tls: true,
+  acl: true,
+};
 
-/** Fills in the defaults. Throws one `invalid-options` error that names all problems. */
+/** Fills in the defaults of checked options. */
 export function resolveConnectOptions(options: ConnectOptions): ResolvedConnectOptions {
   const resolved: ResolvedConnectOptions = {
     sessionTimeoutMs: options.sessionTimeoutMs ?? 10_000,
@@ -114,9 +123,6 @@ export function resolveConnectOptions(options: ConnectOptions): ResolvedConnectO
     seed: options.seed ?? Math.floor(Math.random() * int32Max),
     unref: options.unref ?? false,
   };
-  const problems = problemsOfNumbers(resolved, numberKinds);
-  if (problems.length > 0) throw new CoordError("invalid-options", problems.join("; "));
-  checkLogger("connect", options.logger, "debug");
   if (options.tls !== undefined) checkTls(options.tls);
   if (options.acl !== undefined) checkAcl(options.acl, "/", "connect");
   return resolved;

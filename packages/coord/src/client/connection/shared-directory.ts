@@ -1,7 +1,8 @@
 import { resolve } from "node:path";
-import { checkOptions, showValue, warnLate } from "@tutti/stdx";
+import { showValue } from "@tutti/stdx";
+import { checkOptions } from "../../call-checks.ts";
 import { CoordError } from "../../coord-error.ts";
-import type { ConnectOptions, ResolvedConnectOptions } from "./connect-options.ts";
+import type { ResolvedConnectOptions } from "./connect-options.ts";
 
 /**
  * A tree that the processes of one machine and one user share, with no port and nothing to start. One of them hosts the
@@ -29,17 +30,5 @@ export function pathOf(target: SharedDirectory): string {
   throw new CoordError("invalid-options", `connect: ${rule}, got ${showValue(directory)}`);
 }
 
-const needless = {
-  sessionTimeoutMs: "its sessions end with their process, and never by time",
-  tls: "only its user has access",
-  sasl: "only its user has access",
-};
-
-/** Returns the options that a directory overrides, and warns about those that are set. */
-export function optionsInDirectory(options: ConnectOptions): Partial<ResolvedConnectOptions> {
-  for (const [name, reason] of Object.entries(needless)) {
-    if (options[name as keyof typeof needless] === undefined) continue;
-    warnLate("TUTTI_IGNORED_OPTION", `connect ignores ${name} for a directory, because ${reason}`, options.logger);
-  }
-  return { tls: undefined, sasl: undefined };
-}
+/** A directory needs neither, because it has no network, and only its user has access. */
+export const optionsInDirectory: Partial<ResolvedConnectOptions> = { tls: undefined, sasl: undefined };

@@ -24,7 +24,7 @@
 import { createPrng, type EventNames, guardListeners, messageOf } from "@tutti/stdx";
 import { EventEmitter } from "eventemitter3";
 import { inMicrotask } from "../calls/real-timers.ts";
-import { CoordError, type CoordErrorCode } from "../../coord-error.ts";
+import { CoordError, invalidOptions, type CoordErrorCode } from "../../coord-error.ts";
 import { errorCodes } from "../../protocol/error-codes.ts";
 import { ConnectionReport } from "./connection-report.ts";
 import { ConnectionLife, type LifeEffect, type LifeInput } from "../../core/client/connection-life.ts";
@@ -49,7 +49,7 @@ import { type SaslClient, beginSaslClient } from "./sasl-client.ts";
 import { ShortWait } from "@tutti/link/short-wait";
 import { Renewal } from "./renewal.ts";
 
-const eventNames: EventNames<SessionEvents> = { owner: "a session", names: { state: true } };
+const eventNames: EventNames<SessionEvents> = { owner: "a session", toError: invalidOptions, names: { state: true } };
 
 const int32Max = 0x7fff_ffff;
 /** A timer that is later than this was delayed because the process was blocked. */

@@ -1,11 +1,5 @@
-import {
-  checkOptions,
-  type ForeignOption,
-  type OptionNames,
-  type OptionRules,
-  warnOnce,
-  withValidCallback,
-} from "@tutti/stdx";
+import { kinds, type ForeignOption, type OptionNames, type OptionRules } from "@tutti/stdx";
+import { checkOptions } from "../../call-checks.ts";
 import type {
   CallOptions,
   CreateOptions,
@@ -16,21 +10,21 @@ import type {
   WatchOptions,
 } from "./session.ts";
 
-export const callNames: OptionNames<CallOptions> = { signal: true, timeoutMs: true };
-const watchNames: OptionNames<WatchOptions> = { watch: true, ...callNames };
+export const callNames: OptionNames<CallOptions> = { signal: kinds.signal, timeoutMs: true };
+const watchNames: OptionNames<WatchOptions> = { watch: kinds.callback, ...callNames };
 const versionNames: OptionNames<VersionOptions> = { version: true, ...callNames };
 export const createNames: OptionNames<CreateOptions> = { mode: true, acl: true, ...callNames };
 export const protectedCreateNames: OptionNames<ProtectedCreateOptions> = {
   ...createNames,
-  parents: true,
-  isProtected: true,
+  parents: kinds.flag,
+  isProtected: kinds.flag,
 };
 export const ensurePathNames: OptionNames<Omit<CreateOptions, "mode">> = { acl: true, ...callNames };
 export const persistentWatchNames: OptionNames<PersistentWatchOptions> = {
-  recursive: true,
-  initial: true,
+  recursive: kinds.flag,
+  initial: kinds.flag,
   bufferMax: true,
-  signal: true,
+  signal: kinds.signal,
 };
 export const reconfigNames: OptionNames<ReconfigChange> = {
   joining: true,
@@ -49,8 +43,6 @@ const sequentialOption: ForeignOption<CreateOptions> = {
 const createRules: OptionRules<ProtectedCreateOptions> = {
   bare: (value) => (typeof value === "function" ? undefined : Array.isArray(value) ? "acl" : "mode"),
   callbackRemedy,
-  effects: { mode: "the node is persistent" },
-  flags: ["parents", "isProtected"],
   foreign: {
     ephemeral: { use: "mode", remedy: 'use mode: "ephemeral"' },
     sequence: sequentialOption,
@@ -65,20 +57,18 @@ const createRules: OptionRules<ProtectedCreateOptions> = {
 const versionRules: OptionRules<VersionOptions> = {
   bare: (value) => (typeof value === "function" ? undefined : "version"),
   callbackRemedy,
-  effects: { version: "the write is unconditional" },
   foreign: { recursive: { remedy: "to delete a subtree, call session.deleteRecursive" } },
 };
 const watchRules: OptionRules<WatchOptions> = { bare: "watch", callbackRemedy };
 const persistentWatchRules: OptionRules<PersistentWatchOptions> = {
   bare: (value) => (typeof value === "boolean" ? "recursive" : undefined),
   callbackRemedy: "read the changes with for await",
-  flags: ["recursive", "initial"],
 };
 const callRules: OptionRules<CallOptions> = {
   bare: (value) => (typeof value === "number" ? "timeoutMs" : undefined),
   callbackRemedy,
 };
-const otherRules: OptionRules<{ readonly takeOver?: boolean }> = { callbackRemedy, flags: ["takeOver"] };
+const otherRules: OptionRules<{ readonly takeOver?: boolean }> = { callbackRemedy };
 const rulesByNames: ReadonlyMap<object, object> = new Map<object, object>([
   [callNames, callRules],
   [createNames, createRules],
@@ -91,7 +81,7 @@ const rulesByNames: ReadonlyMap<object, object> = new Map<object, object>([
 /** Marks options that a public function has checked. Object spread copies the mark. */
 const checkedMark: unique symbol = Symbol.for("tutti.coord.checkedOptions");
 
-/** Warns about unknown options, unless the public function that passes them on has done so. Allocates nothing. */
+/** Checks the options, unless the public function that passes them on has done so. Allocates nothing. */
 export function checkCall<Options extends object>(
   caller: string,
   options: Options | undefined,
@@ -103,7 +93,7 @@ export function checkCall<Options extends object>(
 
 /**
  * Checks the options of a function that passes them on to other public functions. Returns a copy that those do not
- * check again, so that the user gets one warning, with the name of the outer function.
+ * check again, because they lack the options of the outer function.
  */
 export function checked<Options extends CallOptions>(
   caller: string,
@@ -121,23 +111,18 @@ export function checked<Options extends CallOptions>(
 
 /**
  * Checks the options of a conditional write. A bare version, as node-zookeeper-client takes it, counts as
- * `{ version }`. `surplus` is the argument after the options.
+ * `{ version }`.
  */
-export function checkedVersion(caller: string, options: VersionOptions | undefined, surplus?: unknown): VersionOptions {
+export function checkedVersion(caller: string, options: VersionOptions | undefined): VersionOptions {
   const given: unknown = options;
-  // In `paths.map(session.delete, session)`, the number is an index.
-  const isVersion = typeof given === "number" && (given | 0) === given && !Array.isArray(surplus);
-  if (surplus !== undefined && !Array.isArray(surplus)) {
-    const remedy = typeof surplus === "function" ? callbackRemedy : "pass one object, such as { version, timeoutMs }";
-    warnOnce("TUTTI_IGNORED_OPTION", `${caller} ignores the argument after its options; ${remedy}`);
-  }
+  const isVersion = typeof given === "number" && (given | 0) === given;
   if (isVersion) return { version: given };
   checkCall(caller, options, versionNames);
   return options ?? {};
 }
 
-/** Checks the options of a read. Returns them without a `watch` that is not a function. */
+/** Checks the options of a read. */
 export function checkedWatch(caller: string, options: WatchOptions | undefined): WatchOptions {
   checkCall(caller, options, watchNames);
-  return withValidCallback(caller, options ?? {}, "watch");
+  return options ?? {};
 }

@@ -1,3 +1,4 @@
+import { checkArguments } from "../../call-checks.ts";
 import { CoordError } from "../../coord-error.ts";
 
 /** Converts values to the data of a node, and back. */
@@ -71,6 +72,7 @@ function jsonOf(value: unknown): string {
  * ```
  */
 export function json<Value>(parse: (value: unknown) => Value = (value) => value as Value): DataCodec<Value> {
+  checkArguments("json", arguments, 1);
   return {
     encode: (value) => encoder.encode(jsonOf(value)),
     decode: (bytes) => {

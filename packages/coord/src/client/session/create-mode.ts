@@ -1,5 +1,6 @@
-import { checkFlag, checkOptions, kinds, type OptionNames } from "@tutti/stdx";
-import { CoordError, invalidOptions } from "../../coord-error.ts";
+import { kinds, type OptionNames } from "@tutti/stdx";
+import { checkOptions } from "../../call-checks.ts";
+import { CoordError } from "../../coord-error.ts";
 import { createFlags } from "../../protocol/opcodes.ts";
 
 /**
@@ -18,7 +19,7 @@ const modeNames = ["persistent", "persistentSequential", "ephemeral", "ephemeral
 const ttlMsMax = 0xff_ffff_ffff;
 const ttlNames: OptionNames<Exclude<CreateMode, string>> = {
   ttlMs: kinds.required(kinds.count(1, ttlMsMax)),
-  sequential: true,
+  sequential: kinds.flag,
 };
 
 export function flagsOf(mode: CreateMode): number {
@@ -26,7 +27,6 @@ export function flagsOf(mode: CreateMode): number {
     if (Object.hasOwn(createFlags, mode)) return createFlags[mode];
     throw new CoordError("invalid-options", `mode must be one of ${modeNames.join(", ")}, got "${String(mode)}"`);
   }
-  checkOptions("create: mode", mode, ttlNames, { toError: invalidOptions });
-  checkFlag("create: mode.sequential", mode.sequential, { isExact: true });
+  checkOptions("create: mode", mode, ttlNames);
   return mode.sequential === true ? createFlags.ttlSequential : createFlags.ttl;
 }

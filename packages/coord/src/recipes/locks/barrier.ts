@@ -1,4 +1,5 @@
-import { checkOptions, kinds, raceAbort } from "@tutti/stdx";
+import { kinds, raceAbort } from "@tutti/stdx";
+import { checkArguments, checkOptions } from "../../call-checks.ts";
 import { inBackground } from "../../client/calls/background.ts";
 import type { CallWrites } from "../../client/calls/call-writes.ts";
 import type { CallOptions, Created, Session } from "../../client/session/session.ts";
@@ -50,6 +51,7 @@ export interface Barrier {
  * ```
  */
 export function createBarrier(session: Session, path: string): Barrier {
+  checkArguments("createBarrier", arguments, 2);
   checkSession("createBarrier", session);
   /** Counts the starts and the ends of `raise`. */
   let raiseCount = 0;
@@ -140,13 +142,9 @@ export function createDoubleBarrier(
   path: string,
   options: { readonly count: number },
 ): DoubleBarrier {
+  checkArguments("createDoubleBarrier", arguments, 3);
   checkSession("createDoubleBarrier", session);
-  checkOptions(
-    "createDoubleBarrier",
-    options,
-    { count: kinds.required(kinds.count(1, Infinity)) },
-    { toError: (message) => new CoordError("invalid-options", message, { path }) },
-  );
+  checkOptions("createDoubleBarrier", options, { count: kinds.required(kinds.count(1, Infinity)) });
   const { count } = options;
   const ready = childPath(path, readyName);
   const what = `double barrier ${path}`;

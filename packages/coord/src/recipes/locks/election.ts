@@ -1,8 +1,9 @@
+import { checkArguments, checkOptions } from "../../call-checks.ts";
 import { inBackground } from "../../client/calls/background.ts";
 import { ignore } from "../../client/calls/composite-calls.ts";
 import { whenWritable } from "../../client/calls/when-writable.ts";
 import type { CallOptions, Session } from "../../client/session/session.ts";
-import { checkOptions, linkSignals, runGuarded, withValidCallback } from "@tutti/stdx";
+import { kinds, linkSignals, runGuarded } from "@tutti/stdx";
 import { CoordError } from "../../coord-error.ts";
 import { isFinal } from "../../core/client/session-state.ts";
 import { contend, type Contention, participantsOf, readParticipants } from "./contention.ts";
@@ -74,7 +75,7 @@ export interface Election {
   participants(options?: CallOptions): Promise<readonly string[]>;
 }
 
-const kinds = {
+const styles = {
   latch: { names: "curator", kind: { curator: "latch-", kazoo: "__lock__" } },
   selector: { names: "curator", kind: { curator: "lock-", kazoo: "__lock__" } },
   kazoo: { names: "kazoo", kind: { curator: "lock-", kazoo: "__lock__" } },
@@ -100,18 +101,19 @@ const kinds = {
  */
 export function createElection(session: Session, path: string, { id, names }?: ElectionOptions): Election;
 export function createElection(session: Session, path: string, given: ElectionOptions = {}): Election {
+  checkArguments("createElection", arguments, 3);
   checkSession("createElection", session);
   given ??= {};
   checkOptions("createElection", given, { id: true, names: true });
   const { id = "", names = "latch" } = given;
-  if (!Object.hasOwn(kinds, names)) {
+  if (!Object.hasOwn(styles, names)) {
     throw new CoordError("invalid-options", `names must be "latch", "selector" or "kazoo", got "${String(names)}"`);
   }
   const contention: Contention = {
     session,
     parent: path,
     what: "election",
-    ...kinds[names],
+    ...styles[names],
     data: id,
     isBlockedBy: anyContender,
   };
@@ -136,17 +138,17 @@ export function createElection(session: Session, path: string, given: ElectionOp
     },
     campaign: (options) => campaignIn(session, options),
     run: async (task, options) => {
-      checkOptions("election.run", options, { signal: true, onError: true });
+      checkOptions("election.run", options, { signal: kinds.signal, onError: kinds.callback });
       // Programs without types may forget it. Then nothing could end the election.
       const signal = (options as { readonly signal?: AbortSignal } | undefined)?.signal;
       if (signal === undefined)
         throw new CoordError("invalid-options", "election.run requires the option signal", { path });
       const campaign: Election["campaign"] = (limits) => campaignIn(inBackground(session), limits);
-      await lead({ session, campaign }, task, withValidCallback("election.run", options, "onError"));
+      await lead({ session, campaign }, task, options);
     },
     leader: async (options) => (await readLeader(session, path, checked("election.leader", options)))?.id,
     observe: (options) => {
-      checkOptions("election.observe", options, { signal: true });
+      checkOptions("election.observe", options, { signal: kinds.signal });
       return observeLeaders(inBackground(session), path, options?.signal);
     },
     participants,

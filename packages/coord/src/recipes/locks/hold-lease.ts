@@ -1,4 +1,4 @@
-import { linkSignals, type OptionNames, showValue } from "@tutti/stdx";
+import { kinds, linkSignals, type OptionNames, showValue } from "@tutti/stdx";
 import { callNames, checked } from "../../client/session/call-options.ts";
 import { asMaybeApplied } from "../../client/calls/call-writes.ts";
 import type { CallOptions } from "../../client/session/session.ts";
@@ -12,7 +12,7 @@ export interface HoldOptions extends CallOptions {
   readonly passSignal?: boolean;
 }
 
-const holdNames: OptionNames<HoldOptions> = { passSignal: true, ...callNames };
+const holdNames: OptionNames<HoldOptions> = { passSignal: kinds.flag, ...callNames };
 
 /** See `Lock.hold`. */
 export async function holdLease<T>(

@@ -1,5 +1,5 @@
-import { checkOptions, type OptionNames } from "@tutti/stdx";
-import { warnOfSession } from "../../client/session/session-warnings.ts";
+import { kinds, type OptionNames } from "@tutti/stdx";
+import { checkArguments, checkOptions } from "../../call-checks.ts";
 import type { CallOptions, Session } from "../../client/session/session.ts";
 import type { Contender } from "./contenders.ts";
 import { holdLease, type HoldOptions } from "./hold-lease.ts";
@@ -34,12 +34,7 @@ export interface Lock {
   contenders(options?: CallOptions): Promise<readonly string[]>;
 }
 
-const optionNames: OptionNames<LockOptions> = { id: true, names: true };
-
-/** Describes an invalid value of the option `names`. undefined: the value is valid. */
-function problemOfNames(names: string): string | undefined {
-  return names === "curator" || names === "kazoo" ? undefined : `names must be "curator" or "kazoo", got "${names}"`;
-}
+const optionNames: OptionNames<LockOptions> = { id: true, names: kinds.oneOf("curator", "kazoo") };
 
 function lockOf(contention: Contention): Lock {
   const lock: Lock = {
@@ -77,17 +72,11 @@ function lockOf(contention: Contention): Lock {
  */
 export function createLock(session: Session, path: string, { id, names }?: LockOptions): Lock;
 export function createLock(session: Session, path: string, options: LockOptions = {}): Lock {
+  checkArguments("createLock", arguments, 3);
   checkSession("createLock", session);
   options ??= {};
   checkOptions("createLock", options, optionNames);
   const { id = "", names = "curator" } = options;
-  const problem = problemOfNames(names);
-  if (problem !== undefined)
-    warnOfSession(
-      session,
-      "TUTTI_PORTABILITY",
-      `createLock: ${problem}; Curator and kazoo will not recognize this lock`,
-    );
   return createExclusiveLock({ session, parent: path, names, data: id });
 }
 
@@ -138,15 +127,11 @@ export interface ReadWriteLock {
  */
 export function createReadWriteLock(session: Session, path: string, { id, names }?: LockOptions): ReadWriteLock;
 export function createReadWriteLock(session: Session, path: string, options: LockOptions = {}): ReadWriteLock {
+  checkArguments("createReadWriteLock", arguments, 3);
   checkSession("createReadWriteLock", session);
   options ??= {};
   checkOptions("createReadWriteLock", options, optionNames);
-  const { id = "", names: given = "curator" } = options;
-  // Readers recognize a writer by the name of its node. With other names they would not wait for it.
-  const problem = problemOfNames(given);
-  if (problem !== undefined)
-    warnOfSession(session, "TUTTI_IGNORED_OPTION", `createReadWriteLock: ${problem}; using "curator"`);
-  const names = problem === undefined ? given : "curator";
+  const { id = "", names = "curator" } = options;
   const shared = { session, parent: path, names, data: id };
   return {
     read: lockOf({

@@ -1,4 +1,5 @@
-import { linkSignals, offAbort, onAbort } from "@tutti/stdx";
+import { isFromIteration, linkSignals, offAbort, onAbort } from "@tutti/stdx";
+import { checkArguments } from "../../call-checks.ts";
 import { withBackground } from "../../client/calls/background.ts";
 import type { CallOptions } from "../../client/session/session.ts";
 import { checkAlive, type Lease } from "./lease.ts";
@@ -36,6 +37,8 @@ export interface MultiLease extends AsyncDisposable {
  * ```
  */
 export function acquireAll(locks: readonly Lock[], options: CallOptions = {}): Promise<MultiLease> {
+  checkArguments("acquireAll", arguments, 2);
+  if (isFromIteration(arguments)) options = {};
   const discard = (late: MultiLease): Promise<void> => late.release();
   return withLimits(checked("acquireAll", options), { what: "locks", discard }, async (signal) => {
     let attempt = await acquireInOrder(locks, signal);

@@ -1,4 +1,5 @@
 import { AsyncLocalStorage } from "node:async_hooks";
+import { checkArguments } from "../../call-checks.ts";
 import { CoordError } from "../../coord-error.ts";
 import { closeMark } from "./earlier-holders.ts";
 import { holdLease } from "./hold-lease.ts";
@@ -53,6 +54,7 @@ const scopes = new AsyncLocalStorage<readonly Scope[]>();
  * ```
  */
 export function createReentrantLock(lock: Lock): Lock {
+  checkArguments("createReentrantLock", arguments, 1);
   if (typeof (lock as Partial<Lock> | undefined)?.acquire !== "function")
     throw new CoordError(
       "invalid-options",

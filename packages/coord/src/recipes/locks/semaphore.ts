@@ -1,4 +1,5 @@
-import { checkOptions, kinds } from "@tutti/stdx";
+import { kinds } from "@tutti/stdx";
+import { checkArguments, checkOptions } from "../../call-checks.ts";
 import { inBackground } from "../../client/calls/background.ts";
 import type { CallOptions, Session } from "../../client/session/session.ts";
 import { newMark } from "../../client/calls/protected-create.ts";
@@ -56,13 +57,13 @@ export function createSemaphore(
   path: string,
   options: { readonly permitsMax: number; readonly id?: string },
 ): Semaphore {
+  checkArguments("createSemaphore", arguments, 3);
   checkSession("createSemaphore", session);
   checkOptions(
     "createSemaphore",
     options,
     { permitsMax: kinds.required(kinds.count(1, Infinity)), id: true },
     {
-      toError: (message) => new CoordError("invalid-options", message, { path }),
       bare: "permitsMax",
       foreign: { maxLeases: { use: "permitsMax" } },
     },

@@ -1,4 +1,5 @@
-import { checkOptions, kinds, type OptionNames, type OptionRules, showValue, timerMsMax } from "@tutti/stdx";
+import { kinds, type OptionNames, type OptionRules, showValue, timerMsMax } from "@tutti/stdx";
+import { checkArguments, checkOptions } from "../../call-checks.ts";
 import { checked } from "../../client/session/call-options.ts";
 import { connect } from "../../client/connect.ts";
 import type { CallOptions, Session } from "../../client/session/session.ts";
@@ -32,16 +33,14 @@ export interface WithLockOptions extends CallOptions {
 }
 
 const optionNames: OptionNames<WithLockOptions> = {
-  shared: true,
-  skipIfBusy: true,
+  shared: kinds.flag,
+  skipIfBusy: kinds.flag,
   timeoutMs: kinds.duration,
-  signal: true,
+  signal: kinds.signal,
 };
 const optionRules: OptionRules<WithLockOptions> = {
   bare: (value) => (typeof value === "number" ? "timeoutMs" : undefined),
-  flags: ["shared", "skipIfBusy"],
   foreign: { ifAvailable: { use: "skipIfBusy" }, mode: { use: "shared" } },
-  toError: invalidOptions,
 };
 /**
  * Time for the connection and the first attempt, however short `timeoutMs` is. A cold start must not make a free lock
@@ -88,6 +87,7 @@ export async function withLock<T>(
   run: (lease: Lease) => T | Promise<T>,
   options?: WithLockOptions,
 ): Promise<T | undefined> {
+  checkArguments("withLock", arguments, 4);
   checkSession("withLock", place);
   if (typeof name !== "string")
     throw invalidOptions(`withLock: the second argument must be a string, got ${showValue(name)}`);

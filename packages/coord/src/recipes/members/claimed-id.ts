@@ -1,11 +1,11 @@
-import { startDeadline, type OptionNames } from "@tutti/stdx";
+import { kinds, startDeadline, type OptionNames } from "@tutti/stdx";
 import type { CallOptions, Data, Session } from "../../client/session/session.ts";
 import { CoordError } from "../../coord-error.ts";
 import { keepNodeAlive, type PersistentNode, type TakenNode } from "./persistent-node.ts";
 import { waitWithin } from "../shared/recipe-options.ts";
 import { callNames } from "../../client/session/call-options.ts";
 
-export const claimNames: OptionNames<ClaimOptions> = { takeOver: true, ...callNames };
+export const claimNames: OptionNames<ClaimOptions> = { takeOver: kinds.flag, ...callNames };
 
 /** Limits for a member or an instance whose id may be taken. */
 export interface ClaimOptions extends CallOptions {

@@ -1,6 +1,6 @@
 import { checkNumber, createPrng, kinds, type OptionNames, type Prng, showValue } from "@tutti/stdx";
+import { checkArguments } from "../../call-checks.ts";
 import { inBackground } from "../../client/calls/background.ts";
-import { warnOfSession } from "../../client/session/session-warnings.ts";
 import type { CallOptions, EventSource, Session } from "../../client/session/session.ts";
 import { CoordError, invalidOptions } from "../../coord-error.ts";
 import { childPath } from "../../core/tree/zookeeper-path.ts";
@@ -15,7 +15,11 @@ import { checked, callNames } from "../../client/session/call-options.ts";
 import { RecipeEnd } from "../shared/recipe-end.ts";
 
 const decoder = new TextDecoder();
-const discoveryNames: OptionNames<DiscoveryOptions> = { strategy: true, seed: true, ...callNames };
+const discoveryNames: OptionNames<DiscoveryOptions> = {
+  strategy: kinds.oneOf("random", "roundRobin"),
+  seed: kinds.number(-Infinity),
+  ...callNames,
+};
 
 /** An instance of a service. The field names are those in the JSON of Curator's service discovery. */
 export interface ServiceInstance {
@@ -103,6 +107,7 @@ export async function registerService(
   instance: ServiceInstance,
   options: ClaimOptions = {},
 ): Promise<Registration> {
+  checkArguments("registerService", arguments, 4);
   checkSession("registerService", session);
   const { name, id } = instance;
   checkNodeName(name, "service name");
@@ -131,11 +136,7 @@ export async function registerService(
     update: async (change, limits) => {
       const merged = { ...current, ...change };
       if (merged.name !== name || merged.id !== id)
-        warnOfSession(
-          session,
-          "TUTTI_IGNORED_OPTION",
-          "registration.update ignores name and id; register another instance to change them",
-        );
+        throw invalidOptions("registration.update cannot change name or id; register another instance");
       const { address = current.address, port = current.port } = change ?? {};
       const next = { ...merged, name, id, address, port };
       checkWeight(next);
@@ -178,19 +179,13 @@ export async function discoverService(
   name: string,
   options: DiscoveryOptions = {},
 ): Promise<Services> {
+  checkArguments("discoverService", arguments, 4);
   checkSession("discoverService", session);
   const {
     strategy = "random",
     seed = Math.floor(Math.random() * 0x7fff_ffff),
     ...limits
   } = checked("discoverService", options, discoveryNames);
-  if (!["random", "roundRobin"].includes(strategy)) {
-    warnOfSession(
-      session,
-      "TUTTI_IGNORED_OPTION",
-      `discoverService: strategy must be "random" or "roundRobin", got "${strategy}"; using "roundRobin"`,
-    );
-  }
   checkNodeName(name, "service name");
   const path = childPath(base, name);
   const what = `service ${name}`;

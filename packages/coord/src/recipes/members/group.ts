@@ -1,4 +1,5 @@
 import type { OptionNames } from "@tutti/stdx";
+import { checkArguments } from "../../call-checks.ts";
 import { inBackground } from "../../client/calls/background.ts";
 import type { CallOptions, EventSource, Session } from "../../client/session/session.ts";
 import { childPath, nameOf } from "../../core/tree/zookeeper-path.ts";
@@ -62,6 +63,7 @@ export interface Group extends AsyncDisposable {
  * ```
  */
 export async function joinGroup(session: Session, path: string, options: GroupOptions): Promise<Group> {
+  checkArguments("joinGroup", arguments, 3);
   checkSession("joinGroup", session);
   const { id, data = "", takeOver = false, ...limits } = checked("joinGroup", options, groupNames);
   checkNodeName(id, "the id");

@@ -1,11 +1,12 @@
 import { type EventNames, guardListeners, linkSignals, offAbort, onAbort, type OptionNames } from "@tutti/stdx";
 import { EventEmitter } from "eventemitter3";
+import { checkArguments } from "../../call-checks.ts";
 import { inBackground } from "../../client/calls/background.ts";
 import { ignore } from "../../client/calls/composite-calls.ts";
 import { whenWritable } from "../../client/calls/when-writable.ts";
 import { inMicrotask } from "../../client/calls/real-timers.ts";
 import type { CallOptions, EventSource, Session } from "../../client/session/session.ts";
-import { CoordError } from "../../coord-error.ts";
+import { CoordError, invalidOptions } from "../../coord-error.ts";
 import { isFinal } from "../../core/client/session-state.ts";
 import { childPath } from "../../core/tree/zookeeper-path.ts";
 import { claimNames, type ClaimOptions } from "./claimed-id.ts";
@@ -40,6 +41,7 @@ export interface PartitionsEvents {
 
 const eventNames: EventNames<PartitionsEvents> = {
   owner: "a set of partitions",
+  toError: invalidOptions,
   names: { acquired: true, released: true },
 };
 
@@ -126,6 +128,7 @@ export async function joinPartitions(
   { id, partitions, ...claiming }: PartitionsOptions,
 ): Promise<Partitions>;
 export async function joinPartitions(session: Session, path: string, given: PartitionsOptions): Promise<Partitions> {
+  checkArguments("joinPartitions", arguments, 3);
   checkSession("joinPartitions", session);
   const { id, partitions, ...claiming } = checked("joinPartitions", given, partitionsNames);
   if (new Set(partitions).size !== partitions.length) {

@@ -1,4 +1,5 @@
-import { checkOptions, createMutex, raceAbort } from "@tutti/stdx";
+import { createMutex, kinds, raceAbort } from "@tutti/stdx";
+import { checkArguments, checkOptions } from "../../call-checks.ts";
 import { inBackground } from "../../client/calls/background.ts";
 import { asMaybeApplied, type CallWrites } from "../../client/calls/call-writes.ts";
 import { whenWritable } from "../../client/calls/when-writable.ts";
@@ -79,9 +80,10 @@ export function createPersistentNode(
   data: Data,
   options: PersistentNodeOptions = {},
 ): PersistentNode {
+  checkArguments("createPersistentNode", arguments, 4);
   checkSession("createPersistentNode", session);
   options ??= {};
-  checkOptions("createPersistentNode", options, { takeOver: true }, { flags: ["takeOver"] });
+  checkOptions("createPersistentNode", options, { takeOver: kinds.flag });
   return keepNodeAlive(session, path, data, options);
 }
 

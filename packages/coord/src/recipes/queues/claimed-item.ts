@@ -37,7 +37,7 @@ const retryNames = { delayMs: true, ...callNames };
 
 /** Returns the time after a delay, as it is in the names of nodes. Throws `invalid-options`. */
 export function dueAfter(delayMs: number): string {
-  checkNumber("delayMs", delayMs, kinds.lenient(kinds.number(0, delayMsMax)), invalidOptions);
+  checkNumber("delayMs", delayMs, kinds.number(0, delayMsMax), invalidOptions);
   return String(Math.ceil(Date.now() + Number(delayMs))).padStart(15, "0");
 }
 

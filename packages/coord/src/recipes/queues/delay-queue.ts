@@ -1,3 +1,4 @@
+import { checkArguments, checkMethods } from "../../call-checks.ts";
 import type { CallOptions, Data, Session } from "../../client/session/session.ts";
 import { childPath } from "../../core/tree/zookeeper-path.ts";
 import { type ClaimedItem, dueAfter } from "./claimed-item.ts";
@@ -59,15 +60,20 @@ function nextName({ attempt }: QueueEntry, due: string): string {
  * ```
  */
 export function createDelayQueue(session: Session, path: string): DelayQueue {
+  checkArguments("createDelayQueue", arguments, 2);
   checkSession("createDelayQueue", session);
   const entries = childPath(path, "entries");
   const layout: QueueLayout = { session, path, what: "delay queue", parse, nextName };
-  return {
-    put: async (data, given) => {
-      const { delayMs = 0, ...options } = checked("delayQueue.put", given, putNames);
-      await putItem(layout, { name: `entry-${dueAfter(delayMs)}-`, data }, options);
+  return checkMethods<DelayQueue>(
+    "delayQueue",
+    {
+      put: async (data, given) => {
+        const { delayMs = 0, ...options } = checked("delayQueue.put", given, putNames);
+        await putItem(layout, { name: `entry-${dueAfter(delayMs)}-`, data }, options);
+      },
+      take: async (options = {}) => (await takeItem(layout, checked("delayQueue.take", options))).item,
+      count: async (options) => (await childrenOf(session, entries, checked("delayQueue.count", options))).length,
     },
-    take: async (options = {}) => (await takeItem(layout, checked("delayQueue.take", options))).item,
-    count: async (options) => (await childrenOf(session, entries, checked("delayQueue.count", options))).length,
-  };
+    { counts: { put: 2, take: 1, count: 1 } },
+  );
 }

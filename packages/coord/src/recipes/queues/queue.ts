@@ -1,4 +1,5 @@
 import { checkNumber, kinds } from "@tutti/stdx";
+import { checkArguments, checkMethods } from "../../call-checks.ts";
 import type { CallOptions, Data, Session } from "../../client/session/session.ts";
 import { invalidOptions } from "../../coord-error.ts";
 import { childPath } from "../../core/tree/zookeeper-path.ts";
@@ -71,19 +72,24 @@ function nextName({ rank, attempt }: QueueEntry, due: string): string {
  * ```
  */
 export function createQueue(session: Session, path: string): Queue {
+  checkArguments("createQueue", arguments, 2);
   checkSession("createQueue", session);
   const entries = childPath(path, "entries");
   const layout: QueueLayout = { session, path, what: "queue", parse, nextName };
-  return {
-    put: async (data, given) => {
-      const { priority = 100, ...options } = checked("queue.put", given, putNames);
-      checkNumber("priority", priority, kinds.count(0, 999), invalidOptions);
-      await putItem(layout, { name: nameOf(priority), data }, options);
+  return checkMethods<Queue>(
+    "queue",
+    {
+      put: async (data, given) => {
+        const { priority = 100, ...options } = checked("queue.put", given, putNames);
+        checkNumber("priority", priority, kinds.count(0, 999), invalidOptions);
+        await putItem(layout, { name: nameOf(priority), data }, options);
+      },
+      take: async (options = {}) => {
+        const { item, entry } = await takeItem(layout, checked("queue.take", options));
+        return { ...item, priority: entry.rank };
+      },
+      count: async (options) => (await childrenOf(session, entries, checked("queue.count", options))).length,
     },
-    take: async (options = {}) => {
-      const { item, entry } = await takeItem(layout, checked("queue.take", options));
-      return { ...item, priority: entry.rank };
-    },
-    count: async (options) => (await childrenOf(session, entries, checked("queue.count", options))).length,
-  };
+    { counts: { put: 2, take: 1, count: 1 } },
+  );
 }

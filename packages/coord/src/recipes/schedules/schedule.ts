@@ -1,4 +1,5 @@
-import { checkOptions, runGuarded, showValue, type OptionNames } from "@tutti/stdx";
+import { kinds, runGuarded, showValue, type OptionNames } from "@tutti/stdx";
+import { checkArguments, checkOptions } from "../../call-checks.ts";
 import { inBackground } from "../../client/calls/background.ts";
 import { checked } from "../../client/session/call-options.ts";
 import { ignore } from "../../client/calls/composite-calls.ts";
@@ -66,12 +67,12 @@ export interface Schedule extends AsyncDisposable {
 }
 
 const optionNames: OptionNames<ScheduleOptions> = {
-  run: true,
+  run: kinds.callback,
   intervalMs: true,
-  next: true,
+  next: kinds.callback,
   missed: true,
   interrupted: true,
-  onError: true,
+  onError: kinds.callback,
   id: true,
 };
 /** Longest sleep, so that the schedule notices a wall clock that was set. */
@@ -100,6 +101,7 @@ const aheadPollMs = 1000;
  * ```
  */
 export function startSchedule(session: Session, path: string, options: ScheduleOptions): Schedule {
+  checkArguments("startSchedule", arguments, 3);
   checkSession("startSchedule", session);
   checkOptions("startSchedule", options, optionNames);
   checkValues(options ?? {});

@@ -1,10 +1,11 @@
-import { checkOptions, guardListeners, type EventNames } from "@tutti/stdx";
+import { guardListeners, kinds, type EventNames } from "@tutti/stdx";
 import { EventEmitter } from "eventemitter3";
+import { checkArguments, checkOptions } from "../../call-checks.ts";
 import { inBackground } from "../../client/calls/background.ts";
 import { inMicrotask } from "../../client/calls/real-timers.ts";
 import { warnOfSession } from "../../client/session/session-warnings.ts";
 import type { CallOptions, EventSource, NodeData, Session } from "../../client/session/session.ts";
-import { CoordError } from "../../coord-error.ts";
+import { CoordError, invalidOptions } from "../../coord-error.ts";
 import { childPath } from "../../core/tree/zookeeper-path.ts";
 import { checkSession, hasCode, waitWithin } from "../shared/recipe-options.ts";
 import { childrenOf } from "../shared/steps.ts";
@@ -25,6 +26,7 @@ export interface CacheEvents {
 
 const eventNames: EventNames<CacheEvents> = {
   owner: "a cache, a group or a list of instances",
+  toError: invalidOptions,
   names: { change: true },
 };
 
@@ -266,20 +268,13 @@ class WatchedCache implements NodeCache {
  * ```
  */
 export function createCache(session: Session, root: string, options: CacheOptions = {}): NodeCache {
+  checkArguments("createCache", arguments, 3);
   checkSession("createCache", session);
   options ??= {};
-  checkOptions(
-    "createCache",
-    options,
-    { scope: true, nodesMax: true, skipUnreadable: true },
-    { flags: ["skipUnreadable"] },
-  );
-  const { scope = "tree" } = options;
-  if (Object.hasOwn(depths, scope)) return new WatchedCache(session, root, options);
-  warnOfSession(
-    session,
-    "TUTTI_IGNORED_OPTION",
-    `createCache: scope must be "node", "children" or "tree", got "${scope}"; using "tree"`,
-  );
-  return new WatchedCache(session, root, { ...options, scope: "tree" });
+  checkOptions("createCache", options, {
+    scope: kinds.oneOf("node", "children", "tree"),
+    nodesMax: true,
+    skipUnreadable: kinds.flag,
+  });
+  return new WatchedCache(session, root, options);
 }

@@ -1,4 +1,5 @@
 import { showValue } from "@tutti/stdx";
+import { checkArguments, checkMethods } from "../../call-checks.ts";
 import { withWrites } from "../../client/calls/call-writes.ts";
 import type { CallOptions, Session } from "../../client/session/session.ts";
 import { CoordError } from "../../coord-error.ts";
@@ -50,33 +51,38 @@ export interface Counter {
  * ```
  */
 export function createCounter(session: Session, path: string): Counter {
+  checkArguments("createCounter", arguments, 2);
   checkSession("createCounter", session);
   const write = (next: (value: bigint) => bigint | undefined, options: CallOptions): Promise<bigint | undefined> =>
     withLimits(options, { what: `counter ${path}`, session, isWrite: true }, (signal, writes) =>
       changeCounter(session, { path, next, signal, writes }),
     );
-  return {
-    get: (options = {}) =>
-      withWrites(
-        async (writes) => (await readCounter(session, path, { ...checked("counter.get", options), writes })).value,
-      ),
-    add: async (delta, options = {}) => {
-      if (typeof delta !== "bigint" && !Number.isInteger(delta)) {
-        throw new CoordError("invalid-options", `delta must be an integer, got ${showValue(delta)}`);
-      }
-      return (await write((value) => value + BigInt(delta), checked("counter.add", options))) ?? 0n;
+  return checkMethods<Counter>(
+    "counter",
+    {
+      get: (options = {}) =>
+        withWrites(
+          async (writes) => (await readCounter(session, path, { ...checked("counter.get", options), writes })).value,
+        ),
+      add: async (delta, options = {}) => {
+        if (typeof delta !== "bigint" && !Number.isInteger(delta)) {
+          throw new CoordError("invalid-options", `delta must be an integer, got ${showValue(delta)}`);
+        }
+        return (await write((value) => value + BigInt(delta), checked("counter.add", options))) ?? 0n;
+      },
+      compareAndSet: async (expected, value, options = {}) =>
+        (await write(
+          (current) => (current === expected ? value : undefined),
+          checked("counter.compareAndSet", options),
+        )) !== undefined,
+      close: (options = {}) => {
+        // This also starts between two sessions, because a waiting write may create a marker in the next one.
+        const closing = closeCounter(session, path);
+        closing.catch(() => undefined);
+        const removed = whileSessionLasts(session, () => closing);
+        return waitWithin(removed, checked("counter.close", options), `close counter ${path}`);
+      },
     },
-    compareAndSet: async (expected, value, options = {}) =>
-      (await write(
-        (current) => (current === expected ? value : undefined),
-        checked("counter.compareAndSet", options),
-      )) !== undefined,
-    close: (options = {}) => {
-      // This also starts between two sessions, because a waiting write may create a marker in the next one.
-      const closing = closeCounter(session, path);
-      closing.catch(() => undefined);
-      const removed = whileSessionLasts(session, () => closing);
-      return waitWithin(removed, checked("counter.close", options), `close counter ${path}`);
-    },
-  };
+    { counts: { get: 1, add: 2, compareAndSet: 3, close: 1 } },
+  );
 }

@@ -1,5 +1,6 @@
-import { checkOptions, guardListeners, showValue, type EventNames } from "@tutti/stdx";
+import { guardListeners, showValue, type EventNames } from "@tutti/stdx";
 import { EventEmitter } from "eventemitter3";
+import { checkArguments, checkOptions } from "../../call-checks.ts";
 import { inMicrotask } from "../../client/calls/real-timers.ts";
 import type { DataCodec } from "../../client/session/codecs.ts";
 import { warnOfSession } from "../../client/session/session-warnings.ts";
@@ -37,6 +38,7 @@ export interface SettingsEvents<Values> {
 
 const eventNames: EventNames<SettingsEvents<unknown>> = {
   owner: "a set of settings",
+  toError: invalidOptions,
   names: { change: true, invalid: true },
 };
 
@@ -118,6 +120,7 @@ export async function openSettings<Values extends object>(
   path: string,
   schema: SettingsSchema<Values>,
 ): Promise<Settings<Values>> {
+  checkArguments("openSettings", arguments, 3);
   checkSession("openSettings", session);
   const settings = new SharedSettings(session, path, schema);
   try {

@@ -1,4 +1,5 @@
-import { checkOptions } from "@tutti/stdx";
+import { kinds } from "@tutti/stdx";
+import { checkArguments, checkOptions } from "../../call-checks.ts";
 import { inBackground } from "../../client/calls/background.ts";
 import { withWrites } from "../../client/calls/call-writes.ts";
 import type { DataCodec } from "../../client/session/codecs.ts";
@@ -47,6 +48,7 @@ export interface SharedValue<Value> {
  * ```
  */
 export function createSharedValue<Value>(session: Session, path: string, codec: DataCodec<Value>): SharedValue<Value> {
+  checkArguments("createSharedValue", arguments, 3);
   checkSession("createSharedValue", session);
   const read = async (reader: Session, options: CallOptions): Promise<Reading<Value>> => {
     try {
@@ -94,7 +96,7 @@ export function createSharedValue<Value>(session: Session, path: string, codec: 
         }
       }),
     values: (options = {}) => {
-      checkOptions("sharedValue.values", options, { signal: true });
+      checkOptions("sharedValue.values", options, { signal: kinds.signal });
       return valuesOf(inBackground(session), { ...options, path, read });
     },
   };

@@ -1,6 +1,5 @@
 import { createServer, type Server, type Socket } from "node:net";
 import { createServer as createSecureServer, Server as SecureServer, TLSSocket } from "node:tls";
-import { warnOnce } from "@tutti/stdx";
 import { TokenBucket } from "../../core/token-bucket.ts";
 import { fourLetterWordOf } from "../../protocol/four-letter-words.ts";
 import type { RefusalReason } from "../../ports/server-event.ts";
@@ -128,10 +127,6 @@ function accept(socket: Socket, { pipeline, options, admission, refused }: PortC
 const handshakeMsMax = 10_000;
 
 function secureServer({ clientAuth = "need", ...tls }: ServerTls): SecureServer {
-  if (!["none", "want", "need"].includes(clientAuth)) {
-    const effect = 'using "want", which admits clients without a certificate';
-    warnOnce("TUTTI_IGNORED_OPTION", `tls.clientAuth must be "none", "want" or "need", got "${clientAuth}"; ${effect}`);
-  }
   const server = createSecureServer({
     ...contextOptionsOf(tls),
     requestCert: clientAuth !== "none",

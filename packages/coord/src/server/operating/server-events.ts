@@ -1,6 +1,7 @@
 import { type EventNames, guardListeners, guardLogger } from "@tutti/stdx";
 import { EventEmitter } from "eventemitter3";
 import { inMicrotask } from "../../client/calls/real-timers.ts";
+import { invalidOptions } from "../../coord-error.ts";
 import type { ServerEvents, EmitEvent } from "../../ports/server-event.ts";
 import type { Logger } from "../../ports/logger.ts";
 import { logEvents } from "./logger.ts";
@@ -14,6 +15,7 @@ export interface CoordServerEvents extends ServerEvents {
 
 const serverEventNames: EventNames<CoordServerEvents> = {
   owner: "a server",
+  toError: invalidOptions,
   names: {
     mode: true,
     connectionOpened: true,

@@ -1,15 +1,7 @@
-import {
-  checkFlag,
-  checkOptions,
-  kinds,
-  type OptionNames,
-  type OptionRules,
-  problemsOfNumbers,
-  showValue,
-} from "@tutti/stdx";
+import { kinds, type OptionNames, type OptionRules, problemsOfValues, showValue } from "@tutti/stdx";
 import type { EnsembleTiming } from "@tutti/consensus";
 import { getHashes } from "node:crypto";
-import { checkLogger } from "../../client/connection/check-logger.ts";
+import { checkOptions } from "../../call-checks.ts";
 import { CoordError } from "../../coord-error.ts";
 import { type FourLetterWord, fourLetterWords } from "../../protocol/four-letter-words.ts";
 import type { Logger } from "../../ports/logger.ts";
@@ -224,7 +216,7 @@ const numberKinds = {
 } satisfies Partial<OptionNames<ResolvedOptions>>;
 
 function problemsOf(options: ResolvedOptions): readonly string[] {
-  const problems = [...problemsOfNumbers(options, numberKinds)];
+  const problems = [...problemsOfValues(options, numberKinds)];
   if (!["zab", "paxos"].includes(options.protocol))
     problems.push(`protocol must be "zab" or "paxos", got ${showValue(options.protocol)}`);
   if (options.sessionTimeoutMsMin > options.sessionTimeoutMsMax) {
@@ -234,7 +226,7 @@ function problemsOf(options: ResolvedOptions): readonly string[] {
   }
   for (const name of ["tls", "admin", "metrics"] as const) {
     problems.push(
-      ...problemsOfNumbers(options[name], { port: kinds.orNull(kinds.port) }).map((one) => `${name}.${one}`),
+      ...problemsOfValues(options[name], { port: kinds.orNull(kinds.port) }).map((one) => `${name}.${one}`),
     );
   }
   for (const [name, value] of Object.entries(options.connectionThrottle ?? {})) {
@@ -330,32 +322,20 @@ export function resolveServerOptions(options: ServerOptions): ResolvedOptions {
   return resolved;
 }
 
-const optionRules: OptionRules<ServerOptions & { readonly isNetworkTrusted?: boolean; readonly bootstrap?: boolean }> =
-  {
-    bare: (value) => (typeof value === "string" && !/(^|:)\d+$/.test(value) ? "dataDir" : "port"),
-    effects: { dataDir: "the data stays in memory" },
-    flags: [
-      "audit",
-      "bootstrap",
-      "digestEnabled",
-      "enforceQuota",
-      "extendedTypesEnabled",
-      "isNetworkTrusted",
-      "readOnlyMode",
-      "reconfigEnabled",
-    ],
-    foreign: {
-      directory: { use: "dataDir" },
-      clientPort: { use: "port" },
-      clientPortAddress: { use: "host" },
-      maxClientCnxns: { use: "connectionsPerAddressMax" },
-      minSessionTimeout: { use: "sessionTimeoutMsMin" },
-      maxSessionTimeout: { use: "sessionTimeoutMsMax" },
-      syncLimit: { use: "silenceMs" },
-      initLimit: { use: "joinTimeoutMs" },
-      snapCount: { use: "snapshotTxns" },
-    },
-  };
+const optionRules: OptionRules<ServerOptions> = {
+  bare: (value) => (typeof value === "string" && !/(^|:)\d+$/.test(value) ? "dataDir" : "port"),
+  foreign: {
+    directory: { use: "dataDir" },
+    clientPort: { use: "port" },
+    clientPortAddress: { use: "host" },
+    maxClientCnxns: { use: "connectionsPerAddressMax" },
+    minSessionTimeout: { use: "sessionTimeoutMsMin" },
+    maxSessionTimeout: { use: "sessionTimeoutMsMax" },
+    syncLimit: { use: "silenceMs" },
+    initLimit: { use: "joinTimeoutMs" },
+    snapCount: { use: "snapshotTxns" },
+  },
+};
 const certificateNames: OptionNames<ServerCertificates & TlsPolicy> = {
   cert: true,
   key: true,
@@ -370,31 +350,37 @@ const tlsNames: OptionNames<ServerTls> = {
   ...certificateNames,
   port: true,
   host: true,
-  clientAuth: true,
-  isOnly: true,
+  clientAuth: kinds.oneOf("none", "want", "need"),
+  isOnly: kinds.flag,
 };
 const throttleNames: OptionNames<TokenBucketOptions> = { tokensMax: true, fillIntervalMs: true, fillCount: true };
 
-/**
- * Warns about options that no server has, and checks flags and the logger. `more` has the options that only the
- * function `caller` has.
- */
-export function warnOfUnknownServerOptions(caller: string, options: ServerOptions, more: object = {}): void {
-  const { signal, connectionThrottle, logger, admin, metrics } = options;
-  const optional = { signal, connectionThrottle, logger, admin, metrics };
-  checkOptions<ServerOptions>(
-    caller,
-    options,
-    { ...resolveServerOptions({}), ...optional, ...more },
-    optionRules as OptionRules<ServerOptions>,
-  );
-  checkLogger(caller, logger, "info");
+/** `resolveServerOptions` checks the numbers, with their defaults. */
+const serverNames: OptionNames<ServerOptions> = {
+  ...resolveServerOptions({}),
+  host: kinds.text,
+  dataDir: kinds.text,
+  audit: kinds.flag,
+  digestEnabled: kinds.flag,
+  enforceQuota: kinds.flag,
+  extendedTypesEnabled: kinds.flag,
+  readOnlyMode: kinds.flag,
+  reconfigEnabled: kinds.flag,
+  signal: kinds.signal,
+  logger: kinds.logger,
+  connectionThrottle: true,
+  admin: true,
+  metrics: true,
+};
+
+/** Throws for options that no server has. `more` has the options that only the function `caller` has. */
+export function checkServerOptions(caller: string, options: ServerOptions, more: object = {}): void {
+  checkOptions(caller, options, { ...serverNames, ...more }, optionRules);
+  const { connectionThrottle } = options;
   checkOptions(`${caller}: tls`, options.tls, tlsNames);
-  checkFlag(`${caller}: tls.isOnly`, options.tls?.isOnly, { isExact: true });
-  checkFlag(`${caller}: admin.tls.needClientAuth`, admin?.tls?.needClientAuth, { isExact: true });
   checkOptions(`${caller}: connectionThrottle`, connectionThrottle, throttleNames);
   for (const name of ["admin", "metrics"] as const) {
     checkOptions(`${caller}: ${name}`, options[name], { port: true, host: true, tls: true });
-    checkOptions(`${caller}: ${name}.tls`, options[name]?.tls, { ...certificateNames, needClientAuth: true });
+    checkOptions(`${caller}: ${name}.tls`, options[name]?.tls, { ...certificateNames, needClientAuth: kinds.flag });
   }
 }

@@ -9,8 +9,9 @@ import {
 } from "@tutti/consensus";
 import { join } from "node:path";
 import { checkNumber, kinds } from "@tutti/stdx";
+import { checkArguments } from "../../call-checks.ts";
 import { CoordError, invalidOptions } from "../../coord-error.ts";
-import { resolveServerOptions, type ServerOptions, warnOfUnknownServerOptions } from "../shared/server-options.ts";
+import { resolveServerOptions, type ServerOptions, checkServerOptions } from "../shared/server-options.ts";
 import { startDurableNode } from "./start-durable-node.ts";
 import type { CoordServer } from "./start-node.ts";
 
@@ -68,9 +69,10 @@ const sizeMax = 7;
  * ```
  */
 export async function startEnsemble(options: EnsembleOptions = {}): Promise<Ensemble> {
+  checkArguments("startEnsemble", arguments, 1);
   options ??= {};
   const { size = 3, observers = 0, dataDir, signal, ...rest } = options;
-  warnOfUnknownServerOptions("startEnsemble", options, { size, observers });
+  checkServerOptions("startEnsemble", options, { size, observers });
   checkNumber("size", size, kinds.count(1, sizeMax), invalidOptions);
   checkNumber("observers", observers, kinds.count(), invalidOptions);
   const ids = Array.from({ length: size + observers }, (_, index) => index + 1);

@@ -6,13 +6,14 @@ import {
   type MemberAddress,
   type TransportTls,
 } from "@tutti/consensus";
-import { checkOptions, type OptionNames, showValue, withValidCallback } from "@tutti/stdx";
+import { kinds, type OptionNames, showValue } from "@tutti/stdx";
+import { checkArguments, checkOptions } from "../../call-checks.ts";
 import { type EnsembleConfig, membersOf, type ServerSpec } from "../../core/tree/ensemble-config.ts";
 import { CoordError } from "../../coord-error.ts";
 import { checkNoApacheData, locateData } from "../state/locate-data.ts";
 import { addressFormat } from "../state/config-node.ts";
 import { coordErrorOf, type Membership } from "../state/open-pipeline.ts";
-import { resolveServerOptions, type ServerOptions, warnOfUnknownServerOptions } from "../shared/server-options.ts";
+import { resolveServerOptions, type ServerOptions, checkServerOptions } from "../shared/server-options.ts";
 import { startDurableNode } from "./start-durable-node.ts";
 import type { CoordServer } from "./start-node.ts";
 import { closeOnAbort } from "./start-server.ts";
@@ -73,16 +74,16 @@ const memberNames: OptionNames<Omit<MemberOptions, keyof ServerOptions>> = {
   secret: true,
   acceptedSecret: true,
   linkTls: true,
-  isNetworkTrusted: true,
-  bootstrap: true,
-  onLinkProblem: true,
+  isNetworkTrusted: kinds.flag,
+  bootstrap: kinds.flag,
+  onLinkProblem: kinds.callback,
 };
 const serverNames: OptionNames<ServerSpec> = {
   id: true,
   host: true,
   port: true,
   electionPort: true,
-  isObserver: true,
+  isObserver: kinds.flag,
   clientHost: true,
   clientPort: true,
 };
@@ -118,10 +119,20 @@ function listenErrorOf(thrown: unknown): CoordError {
  * ```
  */
 export async function startMember(options: MemberOptions): Promise<CoordServer> {
-  warnOfUnknownServerOptions("startMember", options, memberNames);
+  checkArguments("startMember", arguments, 1);
+  checkServerOptions("startMember", options, memberNames);
   const resolved = resolveServerOptions(options);
-  const { id, servers, secret, acceptedSecret, linkTls, isNetworkTrusted = false, bootstrap = false, signal } = options;
-  const { onLinkProblem } = withValidCallback("startMember", options, "onLinkProblem");
+  const {
+    id,
+    servers,
+    secret,
+    acceptedSecret,
+    linkTls,
+    isNetworkTrusted = false,
+    bootstrap = false,
+    signal,
+    onLinkProblem,
+  } = options;
   checkServers(servers);
   const own = servers.get(id);
   if (own === undefined || !Number.isInteger(id) || id < 1 || id > idMax) {
@@ -188,6 +199,6 @@ function checkServers(servers: MemberOptions["servers"] | undefined): void {
   for (const [id, server] of servers) {
     if (typeof server !== "object")
       throw new CoordError("invalid-options", `server ${id} must be { host, port }, got ${showValue(server)}`);
-    checkOptions<MemberServer>("startMember: an entry of servers", server, serverNames, { flags: ["isObserver"] });
+    checkOptions<MemberServer>("startMember: an entry of servers", server, serverNames);
   }
 }

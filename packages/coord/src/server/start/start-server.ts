@@ -1,8 +1,9 @@
 import { createFileDisk, createMemoryDisk, createMemoryNetwork, type Disk } from "@tutti/consensus";
+import { checkArguments } from "../../call-checks.ts";
 import { CoordError } from "../../coord-error.ts";
 import { checkNoApacheData, locateData } from "../state/locate-data.ts";
 import type { Membership } from "../state/open-pipeline.ts";
-import { resolveServerOptions, type ServerOptions, warnOfUnknownServerOptions } from "../shared/server-options.ts";
+import { resolveServerOptions, type ServerOptions, checkServerOptions } from "../shared/server-options.ts";
 import { SessionOwners } from "../state/session-owners.ts";
 import { startDurableNode } from "./start-durable-node.ts";
 import { type CoordServer, startNode } from "./start-node.ts";
@@ -23,8 +24,9 @@ const standaloneServerId = 1;
  * ```
  */
 export async function startServer(options: ServerOptions = {}): Promise<CoordServer> {
+  checkArguments("startServer", arguments, 1);
   options ??= {};
-  warnOfUnknownServerOptions("startServer", options);
+  checkServerOptions("startServer", options);
   return startCheckedServer(options);
 }
 

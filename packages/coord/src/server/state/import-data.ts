@@ -2,7 +2,8 @@ import { createFileDisk, epochOf, seedStorage } from "@tutti/consensus";
 import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
-import { checkNumber, checkOptions, kinds, messageOf, type OptionNames } from "@tutti/stdx";
+import { checkNumber, kinds, messageOf, warnOnce, type OptionNames } from "@tutti/stdx";
+import { checkArguments, checkOptions } from "../../call-checks.ts";
 import { CoordError, invalidOptions } from "../../coord-error.ts";
 import { decodeApacheLog } from "../../core/apache/log-file.ts";
 import { mergeApacheLogs, type NamedLog } from "../../core/apache/merge.ts";
@@ -18,7 +19,7 @@ import { stateDigestOf } from "./state-digest.ts";
 const optionNames: OptionNames<ImportOptions> = {
   source: true,
   logSource: true,
-  snapshotOnly: true,
+  snapshotOnly: kinds.flag,
   dataDir: true,
   id: true,
   servers: true,
@@ -191,7 +192,8 @@ function raised(zxid: bigint, epochs: number): bigint {
  * nothing if a file is missing or damaged.
  */
 export async function importDataDirectory(options: ImportOptions): Promise<Imported> {
-  checkOptions("importDataDirectory", options, optionNames, { flags: ["snapshotOnly"] });
+  checkArguments("importDataDirectory", arguments, 1);
+  checkOptions("importDataDirectory", options, optionNames);
   const { dataDir, id = 1, servers, raiseEpoch = 1_000_000 } = options;
   const state = await readState(options).catch((thrown: unknown) => {
     throw CoordError.from(thrown, "storage-failed");

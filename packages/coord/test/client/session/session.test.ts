@@ -1,5 +1,4 @@
 import { once } from "node:events";
-import { collectWarnings } from "@tutti/testkit";
 import { afterEach, expect, test } from "vitest";
 import { connectWithClock } from "../../../src/client/connect.ts";
 import {
@@ -152,18 +151,14 @@ test("credentials are sent to the server, and calls after close fail with closed
   expect(await codeOf(session.get("/mine"))).toBe("closed");
 });
 
-test("a listener for an event that does not exist causes a warning", async () => {
+test("a listener for an event that does not exist is an error", async () => {
   const server = await serve();
   const session = await open(server.connectString);
-  const warnings = await collectWarnings(() => {
-    session.events.on("expired" as never, String);
-    server.events.once("sessionExpire" as never, String);
-    void once(session.events as never, "state");
-  });
-  expect(warnings).toEqual([
-    'a session has no event "expired", so its listener never runs; it has state',
-    expect.stringContaining('a server has no event "sessionExpire" (did you mean sessionExpired?)'),
-  ]);
+  expect(() => session.events.on("expired" as never, String)).toThrow('a session has no event "expired"; it has state');
+  expect(() => server.events.once("sessionExpire" as never, String)).toThrow("did you mean sessionExpired?");
+  const changed = once(session.events as never, "state");
+  await session.close();
+  expect(await changed).toMatchObject([{ to: "closed" }]);
 });
 
 test("a session continues at another server, keeps its nodes, and its watches report a resync", async () => {

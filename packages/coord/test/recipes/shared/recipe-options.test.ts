@@ -19,8 +19,8 @@ test("an invalid option is rejected with its rule", async () => {
     recipes.startSchedule(session, "/a", { intervalMs: 1, run: stall, ...options });
   const centuryMs = 100 * 365 * 24 * 3_600_000;
   const cases: readonly (readonly [rule: string, call: () => unknown, path?: string])[] = [
-    ["count must be", () => recipes.createDoubleBarrier(session, "/a", { count: 0 }), "/a"],
-    ["permitsMax", () => recipes.createSemaphore(session, "/a", {} as never), "/a"],
+    ["count must be", () => recipes.createDoubleBarrier(session, "/a", { count: 0 })],
+    ["permitsMax", () => recipes.createSemaphore(session, "/a", {} as never)],
     ["requires the option signal", () => recipes.createElection(session, "/a").run(stall, undefined as never), "/a"],
     ["must be unique", () => recipes.joinPartitions(session, "/a", { id: "a", partitions: ["a", "a"] }), "/a"],
     ["method encode", () => recipes.createSharedValue(session, "/a", undefined as never).set(1), "/a"],

@@ -1,5 +1,6 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { unescape as unescapeUrl } from "node:querystring";
+import { checkArguments } from "../call-checks.ts";
 import { callSite } from "../call-site.ts";
 import { checkFunction } from "../check-argument.ts";
 import { DatasetError } from "../dataset-error.ts";
@@ -25,6 +26,7 @@ const framesMax = 64;
  * ```
  */
 export function withJobName<T>(name: string, run: () => T): T {
+  checkArguments("withJobName", arguments, 2);
   if (typeof name !== "string" || name === "")
     throw new DatasetError("invalid-argument", `withJobName: name must be a non-empty string, got ${shorten(name)}`);
   checkFunction("withJobName", run, { mayBeAsync: true });

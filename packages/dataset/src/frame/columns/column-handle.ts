@@ -1,6 +1,6 @@
 import { inspect } from "node:util";
 import { warnOnce } from "@tutti/stdx";
-import { warnOfSurplusArguments } from "../../base/warnings/surplus-arguments.ts";
+import { checkMethods } from "../../base/call-checks.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { Expression, LiteralValue, SortKeyExpression } from "../../plan/expression.ts";
 import { shorten } from "../../base/shorten.ts";
@@ -252,7 +252,7 @@ class ColumnHandle implements Methods {
   }
 }
 
-warnOfSurplusArguments("column", ColumnHandle.prototype, {
+checkMethods("column", ColumnHandle.prototype, {
   counts: { dropFields: Infinity },
   hints: {
     asc: "to place NULL, use ascNullsFirst() or ascNullsLast()",

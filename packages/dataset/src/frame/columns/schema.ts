@@ -1,3 +1,4 @@
+import { checkArguments } from "../../base/call-checks.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import {
   arrayOf,
@@ -207,6 +208,7 @@ export function struct<const P extends FieldPairs | FieldTypes>(
  */
 export function struct<const F extends FieldTypes>(fields: F): Struct<ShapeOfFields<F>>;
 export function struct(fields: FieldTypes | FieldPairs): Pick<Struct<unknown>, "schema"> {
+  checkArguments("struct", arguments, 1);
   return { schema: schemaOf(fields) };
 }
 

@@ -1,3 +1,4 @@
+import { checkArguments } from "../../base/call-checks.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { WindowBound, WindowSpec } from "../../plan/expression.ts";
 import { intervalOf, spanOf, type IntervalLiteral } from "../../plan/parse/interval-literal.ts";
@@ -50,6 +51,7 @@ export interface Window {
  * ```
  */
 export function window(): Window {
+  checkArguments("window", arguments, 0);
   return windowOf({ partitionBy: [], orderBy: [] });
 }
 

@@ -1,6 +1,7 @@
 import type { AnyFunction } from "@tutti/runtime";
-import { kinds, timerMsMax, warnOnce } from "@tutti/stdx";
+import { kinds, timerMsMax } from "@tutti/stdx";
 import { checkFunction } from "../../base/check-argument.ts";
+import { invalidArgument } from "../../base/dataset-error.ts";
 import { optionChecker, type OptionChecker } from "../../base/option-checker.ts";
 import type { Schema } from "../../plan/data-type.ts";
 
@@ -87,11 +88,11 @@ const callNames = {
   concurrency: kinds.limit(1),
   retriesMax: kinds.limit(0),
   retryDelayMs: kinds.number(0, timerMsMax),
-  isRetryable: true,
+  isRetryable: kinds.callback,
   timeoutMs: kinds.positive,
   callsPerSecondMax: kinds.positive,
-  onError: true,
-  onProgress: true,
+  onError: kinds.callback,
+  onProgress: kinds.callback,
 } as const;
 const callRules = {
   bare: "concurrency",
@@ -138,10 +139,11 @@ function checked(
   method: string,
   options: MapBatchesAsyncOptions,
 ): MapAsyncOptions & Pick<AsyncStep, "method" | "concurrency" | "batchSize"> {
-  const { concurrency = 16, batchSize = 1_000, isRetryable, onError } = options;
+  const { concurrency = 16, batchSize = 1_000, isRetryable } = options;
   if (isRetryable !== undefined) checkFunction(`${method}: isRetryable`, isRetryable);
-  if (onError !== undefined) checkFunction(`${method}: onError`, onError, { mayBeAsync: true });
   if (options.retriesMax === undefined && (options.retryDelayMs ?? isRetryable) !== undefined)
-    warnOnce("TUTTI_IGNORED_OPTION", `${method}: retryDelayMs and isRetryable have no effect without retriesMax`);
+    throw invalidArgument(
+      `${method}: retryDelayMs and isRetryable require the option retriesMax, which is 0 by default`,
+    );
   return { ...options, method, concurrency, batchSize };
 }

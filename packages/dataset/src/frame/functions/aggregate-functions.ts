@@ -1,3 +1,4 @@
+import { checkArguments } from "../../base/call-checks.ts";
 import { createColumn, toColumnExpression } from "../columns/column-handle.ts";
 import type { Column } from "../columns/column.ts";
 import type { AverageOf, Numeric, SumOf, Untyped } from "../columns/column-types.ts";
@@ -34,6 +35,7 @@ export function countDistinct(
  * @spark sum
  */
 export function sum<V extends Numeric | null | undefined>(column: ColumnOrName<V>): Column<SumOf<V> | null> {
+  checkArguments("sum", arguments, 1);
   return call("sum", columnOf(column));
 }
 
@@ -46,6 +48,7 @@ export function sum<V extends Numeric | null | undefined>(column: ColumnOrName<V
  * @spark sum_distinct
  */
 export function sumDistinct<V extends Numeric | null>(column: ColumnOrName<V>): Column<SumOf<V> | null> {
+  checkArguments("sumDistinct", arguments, 1);
   return createColumn({
     kind: "call",
     name: "sum",
@@ -64,6 +67,7 @@ export function sumDistinct<V extends Numeric | null>(column: ColumnOrName<V>): 
  * @spark avg
  */
 export function avg<V extends Numeric | null | undefined>(column: ColumnOrName<V>): Column<AverageOf<V> | null> {
+  checkArguments("avg", arguments, 1);
   return call("avg", columnOf(column));
 }
 
@@ -73,6 +77,7 @@ export function avg<V extends Numeric | null | undefined>(column: ColumnOrName<V
  * @spark min
  */
 export function min<V = Untyped>(column: ColumnOrName<V>): Column<V | null> {
+  checkArguments("min", arguments, 1);
   return call("min", columnOf(column));
 }
 
@@ -82,5 +87,6 @@ export function min<V = Untyped>(column: ColumnOrName<V>): Column<V | null> {
  * @spark max
  */
 export function max<V = Untyped>(column: ColumnOrName<V>): Column<V | null> {
+  checkArguments("max", arguments, 1);
   return call("max", columnOf(column));
 }

@@ -1,3 +1,4 @@
+import { checkArguments } from "../../base/call-checks.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { parseExpression } from "../../plan/parse/parse-expression.ts";
 import { shorten } from "../../base/shorten.ts";
@@ -23,6 +24,8 @@ import { callWithNames } from "./string-arguments.ts";
  * @spark col
  */
 export function col<V = never>(name: string): Column<V> {
+  // `Array.from(names, col)` passes an index without the collection.
+  if (typeof arguments[1] !== "number") checkArguments("col", arguments, 1);
   return createColumn({ kind: "column", path: [name] });
 }
 
@@ -40,6 +43,7 @@ export function col<V = never>(name: string): Column<V> {
  * @spark expr
  */
 export function expr<V = never>(sql: string): Column<V> {
+  checkArguments("expr", arguments, 1);
   if (typeof sql !== "string")
     throw new DatasetError("invalid-argument", `expr: the expression must be a string, got ${shorten(sql)}`);
   return createColumn(parseExpression(sql));
@@ -53,6 +57,7 @@ export function expr<V = never>(sql: string): Column<V> {
 export function lit<const V extends Literal | readonly Literal[] | NumberArray | BigIntArray>(
   value: V,
 ): Column<TypeOfLiteral<V>> {
+  checkArguments("lit", arguments, 1);
   return createColumn(toValueExpression(value));
 }
 
@@ -65,6 +70,7 @@ export function when<B extends Literal | Valued<unknown>>(
   condition: Valued<boolean | null>,
   value: B,
 ): Column<OperandValue<B> | null> {
+  checkArguments("when", arguments, 2);
   return createColumn({ kind: "case", branches: [{ when: toExpression(condition), value: toExpression(value) }] });
 }
 
@@ -73,6 +79,7 @@ export function when<B extends Literal | Valued<unknown>>(
  * @spark Dataset.exists
  */
 export function exists(frame: AnyFrame): Column<boolean> {
+  checkArguments("exists", arguments, 1);
   return createColumn({ kind: "subquery", mode: "exists", plan: planOf("exists", frame) });
 }
 
@@ -82,6 +89,7 @@ export function exists(frame: AnyFrame): Column<boolean> {
  * @spark not
  */
 export function not<V extends boolean | null = never>(condition: Valued<V> | string): Column<boolean | NullIn<V>> {
+  checkArguments("not", arguments, 1);
   return callWithNames("not", condition);
 }
 

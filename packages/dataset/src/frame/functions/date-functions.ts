@@ -1,3 +1,4 @@
+import { checkArguments } from "../../base/call-checks.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { parseDuration } from "../../plan/parse/parse-duration.ts";
 import { shorten } from "../../base/shorten.ts";
@@ -430,6 +431,7 @@ export function timeWindow<const X extends Arg<Moment | TimeWindow>>(
   width: string | Interval,
   options?: TimeWindowOptions,
 ): Column<TimeWindow | NullOf<X>, "window"> {
+  checkArguments("timeWindow", arguments, 3);
   const { offset = "0 seconds" } = checkWindowOptions("timeWindow", options);
   const size = microsOf(width);
   if (size <= 0n)

@@ -1,3 +1,4 @@
+import { checkArguments } from "../../base/call-checks.ts";
 import { checkFunction } from "../../base/check-argument.ts";
 import { nullType } from "../../plan/data-type.ts";
 import { createColumn } from "../columns/column-handle.ts";
@@ -45,6 +46,7 @@ export function udaf<const P extends readonly AnyType[], A, R>(
   result: Type<R>,
   { zero, add, finish }: JsAggregator<P, A, R>,
 ): (...args: Args<P>) => Column<R | null> {
+  checkArguments("udaf", arguments, 3);
   for (const fn of [zero, add, finish]) checkFunction("udaf", fn);
   const fields = Object.fromEntries(params.map((type, index) => [`a${index}`, type.nullable()]));
   const names = Object.keys(fields);
@@ -91,6 +93,7 @@ export function udtf<const P extends readonly AnyType[], const F extends Readonl
     ...values: Values<P>
   ) => readonly { readonly [K in keyof F]: F[K] extends Type<infer V> ? Plain<V> | InputValue<V> : never }[],
 ): (...args: Args<P>) => Column<never, "col"> {
+  checkArguments("udtf", arguments, 3);
   checkFunction("udtf", fn);
   const rows = udf(params, t.array(t.struct(fields)), (...values) => fn(...values) as never);
   return (...args) => inline(rows(...args) as unknown as Valued<null>) as Column<never, "col">;

@@ -1,4 +1,5 @@
-import { warnOnce } from "@tutti/stdx";
+import { checkArguments } from "../../base/call-checks.ts";
+import { invalidArgument } from "../../base/dataset-error.ts";
 import type { DataType, Schema } from "../../plan/data-type.ts";
 import type { Valued } from "../columns/column-types.ts";
 import { isColumn, toExpression } from "../columns/column-handle.ts";
@@ -78,8 +79,9 @@ export function toJson<const X extends Arg<object> | Valued<string | null>>(
   value: X,
   options?: ToJsonOptions | Valued<unknown>,
 ): Column<string | NullOf<X, object>> {
+  checkArguments("toJson", arguments, 2);
   if (isColumn(options) && toExpression(options).kind !== "lambdaVariable")
-    warnOnce("TUTTI_IGNORED_OPTION", "toJson ignores a column as its second argument; pass the options as an object");
+    throw invalidArgument("toJson: the options must be an object, got a column");
   const formats = isColumn(options) ? [] : optionMap(options as ToJsonOptions | undefined);
   return call("to_json", typeof value === "string" ? columnOf(value) : value, ...formats);
 }
@@ -100,6 +102,7 @@ export function fromJson<S>(
   options?: FromJsonOptions,
 ): Column<S | null>;
 export function fromJson(json: unknown, type: unknown, options?: FromJsonOptions): Column<unknown> {
+  checkArguments("fromJson", arguments, 3);
   const { schema } = (type ?? {}) as { readonly schema?: Schema };
   const dataType: DataType = Array.isArray(schema) ? { kind: "struct", fields: schema } : dataTypeOf(type, "fromJson");
   return callWithNames("from_json", json, JSON.stringify(dataType), ...optionMap(options));
@@ -130,6 +133,7 @@ export function variantGet<V = string>(
   path: Arg<string>,
   type?: Type<V>,
 ): Column<V | null> {
+  checkArguments("variantGet", arguments, 3);
   return callWithNames(
     "variant_get",
     variant,
@@ -148,6 +152,7 @@ export function tryVariantGet<V>(
   path: Arg<string>,
   type: Type<V>,
 ): Column<V | null> {
+  checkArguments("tryVariantGet", arguments, 3);
   return callWithNames("try_variant_get", variant, path, JSON.stringify(dataTypeOf(type, "tryVariantGet")));
 }
 

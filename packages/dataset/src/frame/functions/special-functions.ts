@@ -1,3 +1,4 @@
+import { checkArguments } from "../../base/call-checks.ts";
 import type {
   Literal,
   Moment,
@@ -48,6 +49,7 @@ export function ifNull<V = never, const B extends Literal | Valued<unknown> = ne
   value: ColumnOrName<V>,
   other: B,
 ): Column<NonNullable<V> | OperandValue<B>> {
+  checkArguments("ifNull", arguments, 2);
   return call("coalesce", columnWithName(value), other);
 }
 
@@ -57,6 +59,7 @@ export function ifNull<V = never, const B extends Literal | Valued<unknown> = ne
  * @spark nullif
  */
 export function nullIf<V = never>(value: ColumnOrName<V>, other: Valued<unknown> | Literal): Column<V | null> {
+  checkArguments("nullIf", arguments, 2);
   return callWithNames("nullif", value, other);
 }
 
@@ -119,6 +122,7 @@ export function array<const A extends readonly (Valued<unknown> | Literal)[]>(
 export function namedStruct<const R extends { readonly [name: string]: Valued<unknown> }>(
   fields: R,
 ): Column<{ readonly [K in keyof R]: R[K] extends Valued<infer V> ? V : never }> {
+  checkArguments("namedStruct", arguments, 1);
   return call("named_struct", ...Object.entries(fields).flat());
 }
 
@@ -139,6 +143,7 @@ export function createMap(...entries: readonly unknown[]): Column<never> {
  * @spark raise_error
  */
 export function raiseError(message: string | Valued<string>): Column<never> {
+  checkArguments("raiseError", arguments, 1);
   return call("raise_error", message);
 }
 
@@ -160,6 +165,7 @@ export function raiseError(message: string | Valued<string>): Column<never> {
  * @spark input_file_name
  */
 export function inputFileName(): Column<string> {
+  checkArguments("inputFileName", arguments, 0);
   return call("input_file_name");
 }
 
@@ -175,6 +181,7 @@ export function transform<E = never, R = never>(
   elements: ArrayColumn<E>,
   fn: (element: Column<E>, index: Column<number>) => Valued<R>,
 ): Column<readonly R[] | null> {
+  checkArguments("transform", arguments, 2);
   return callWithNames("transform", elements, lambda(fn, 2));
 }
 
@@ -187,6 +194,7 @@ export function filterArray<E = never>(
   elements: ArrayColumn<E>,
   fn: (element: Column<E>, index: Column<number>) => Valued<boolean | null>,
 ): Column<readonly E[] | null> {
+  checkArguments("filterArray", arguments, 2);
   return callWithNames("filter", elements, lambda(fn, 2));
 }
 
@@ -199,6 +207,7 @@ export function existsIn<E = never>(
   elements: ArrayColumn<E>,
   fn: (element: Column<E>) => Valued<boolean | null>,
 ): Column<boolean | null> {
+  checkArguments("existsIn", arguments, 2);
   return callWithNames("exists", elements, lambda(fn, 1));
 }
 
@@ -211,6 +220,7 @@ export function forAll<E = never>(
   elements: ArrayColumn<E>,
   fn: (element: Column<E>) => Valued<boolean | null>,
 ): Column<boolean | null> {
+  checkArguments("forAll", arguments, 2);
   return callWithNames("forall", elements, lambda(fn, 1));
 }
 
@@ -224,6 +234,7 @@ export function reduce<E = never, A = never>(
   start: Valued<A>,
   fn: (accumulator: Column<Like<A>>, element: Column<E>) => Valued<Like<A> | null>,
 ): Column<Like<A> | null> {
+  checkArguments("reduce", arguments, 3);
   return callWithNames("aggregate", elements, start, lambda(fn, 2));
 }
 
@@ -237,6 +248,7 @@ export function zipWith<A = never, B = never, R = never>(
   right: ArrayColumn<B>,
   fn: (left: Column<A | null>, right: Column<B | null>) => Valued<R>,
 ): Column<readonly R[] | null> {
+  checkArguments("zipWith", arguments, 3);
   return callWithNames("zip_with", left, right, lambda(fn, 2));
 }
 
@@ -249,6 +261,7 @@ export function mapFilter<K = never, V = never>(
   map: MapColumn<K, V>,
   fn: (key: Column<K>, value: Column<V>) => Valued<boolean | null>,
 ): Column<ReadonlyMap<K, V> | null> {
+  checkArguments("mapFilter", arguments, 2);
   return callWithNames("map_filter", map, lambda(fn, 2));
 }
 
@@ -261,6 +274,7 @@ export function transformKeys<K = never, V = never, R = never>(
   map: MapColumn<K, V>,
   fn: (key: Column<K>, value: Column<V>) => Valued<R>,
 ): Column<ReadonlyMap<R, V> | null> {
+  checkArguments("transformKeys", arguments, 2);
   return callWithNames("transform_keys", map, lambda(fn, 2));
 }
 
@@ -273,6 +287,7 @@ export function transformValues<K = never, V = never, R = never>(
   map: MapColumn<K, V>,
   fn: (key: Column<K>, value: Column<V>) => Valued<R>,
 ): Column<ReadonlyMap<K, R> | null> {
+  checkArguments("transformValues", arguments, 2);
   return callWithNames("transform_values", map, lambda(fn, 2));
 }
 
@@ -286,5 +301,6 @@ export function mapZipWith<K = never, A = never, B = never, R = never>(
   right: MapColumn<K, B>,
   fn: (key: Column<K>, left: Column<A | null>, right: Column<B | null>) => Valued<R>,
 ): Column<ReadonlyMap<K, R> | null> {
+  checkArguments("mapZipWith", arguments, 3);
   return callWithNames("map_zip_with", left, right, lambda(fn, 3));
 }

@@ -1,4 +1,4 @@
-import { warnOnce } from "@tutti/stdx";
+import { checkArguments } from "../../base/call-checks.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { shorten } from "../../base/shorten.ts";
 import { isColumn } from "../columns/column-handle.ts";
@@ -33,11 +33,7 @@ export function timeWindows(
   width: string,
   slide: string,
 ): Column<readonly TimeWindow[]> {
-  if (arguments.length > 3)
-    warnOnce(
-      "TUTTI_IGNORED_OPTION",
-      "timeWindows takes three arguments, and ignores a start time; its windows start at multiples of slide",
-    );
+  checkArguments("timeWindows", arguments, 3, "it has no start time, and its windows start at multiples of slide");
   const size = microsOf(width);
   const step = microsOf(slide);
   const count = step <= 0n ? 0 : Number((size + step - 1n) / step);
@@ -83,6 +79,7 @@ export function sessionWindow<const X extends Arg<Moment>>(
   time: X,
   gap: string | Interval | Valued<string | Interval | null>,
 ): Column<TimeWindow | NullOf<X>, "window"> {
+  checkArguments("sessionWindow", arguments, 2);
   if (isColumn(gap))
     return callWithNames<TimeWindow | NullOf<X>>("session_window", time, callWithNames("gap_of_row", time, gap)).as(
       "window",

@@ -1,4 +1,5 @@
 import { randomUUID } from "node:crypto";
+import { checkArguments } from "../../base/call-checks.ts";
 import { checkFunction } from "../../base/check-argument.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { shorten } from "../../base/shorten.ts";
@@ -42,6 +43,7 @@ export function udf<const P extends readonly AnyType[], R>(
   result: Type<R>,
   fn: (...values: Values<P>) => Plain<R> | NoInfer<InputValue<R>> | null,
 ): (...args: Args<P>) => Column<R | null> {
+  checkArguments("udf", arguments, 3);
   if (!Array.isArray(params) && typeof fn !== "function") {
     const usage = "the argument types, the result type and the function, as in udf([t.string], t.int, fn)";
     throw new DatasetError("invalid-argument", `udf: the arguments must be ${usage}, got ${shorten(params)} first`);

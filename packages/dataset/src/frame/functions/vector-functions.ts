@@ -1,3 +1,4 @@
+import { checkArguments } from "../../base/call-checks.ts";
 import { createColumn, toColumnExpression, toValueExpression } from "../columns/column-handle.ts";
 import type { NumberArray, Numeric, Valued } from "../columns/column-types.ts";
 import type { Column } from "../columns/column.ts";
@@ -17,6 +18,7 @@ function measure(name: string, ...vectors: readonly VectorArg[]): Column<number 
  * @spark vector_cosine_similarity
  */
 export function vectorCosineSimilarity(left: VectorArg, right: VectorArg): Column<number | null> {
+  checkArguments("vectorCosineSimilarity", arguments, 2);
   return measure("vector_cosine_similarity", left, right);
 }
 
@@ -27,6 +29,7 @@ export function vectorCosineSimilarity(left: VectorArg, right: VectorArg): Colum
  * @spark vector_inner_product
  */
 export function vectorInnerProduct(left: VectorArg, right: VectorArg): Column<number | null> {
+  checkArguments("vectorInnerProduct", arguments, 2);
   return measure("vector_inner_product", left, right);
 }
 
@@ -37,5 +40,6 @@ export function vectorInnerProduct(left: VectorArg, right: VectorArg): Column<nu
  * @spark vector_l2_distance
  */
 export function vectorL2Distance(left: VectorArg, right: VectorArg): Column<number | null> {
+  checkArguments("vectorL2Distance", arguments, 2);
   return measure("vector_l2_distance", left, right);
 }

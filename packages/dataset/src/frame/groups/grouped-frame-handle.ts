@@ -1,5 +1,5 @@
+import { checkArguments, checkMethods } from "../../base/call-checks.ts";
 import { routeWarnings, type ContextWarnings } from "../../base/warnings/context-warnings.ts";
-import { hasSurplus, warnOfSurplus, warnOfSurplusArguments } from "../../base/warnings/surplus-arguments.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { Expression, LiteralValue } from "../../plan/expression.ts";
 import { functionOf } from "../../plan/functions/registry.ts";
@@ -57,7 +57,7 @@ export function createGroupedFrame(parts: GroupParts, host: GroupHost): GroupedH
       if (isColumn(given[0])) return aggregate(given.map(aggregateOf));
       if (given.length === 1 && isAliasList(given[0])) return aggregate(given[0].map(aggregateOf));
       const result = byName(given[0]);
-      if (hasSurplus(given, 1)) warnOfSurplus("groups.agg", 1, "return all aggregates in one object");
+      checkArguments("groups.agg", given, 1, "return all aggregates in one object");
       return result;
     },
     count: () => aggregate([{ kind: "alias", name: "count", input: { kind: "call", name: "count", args: [] } }]),
@@ -78,7 +78,7 @@ export function createGroupedFrame(parts: GroupParts, host: GroupHost): GroupedH
     },
     mapWithState: (update, columns) => host.mapWithState(parts, update, columns),
   };
-  warnOfSurplusArguments("groups", methods, {
+  checkMethods("groups", methods, {
     counts: { agg: Infinity, sum: Infinity, avg: Infinity, min: Infinity, max: Infinity },
     hints: { count: "to count the values of a column, use agg" },
   });

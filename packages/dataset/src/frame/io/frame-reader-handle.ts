@@ -1,4 +1,5 @@
 import { fileURLToPath } from "node:url";
+import { checkMethods } from "../../base/call-checks.ts";
 import { routeWarnings } from "../../base/warnings/context-warnings.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { textFormatOf } from "../../plan/codecs/text-format.ts";
@@ -19,6 +20,8 @@ import type { FrameReader } from "./frame-reader.ts";
 type Paths = Parameters<FrameReader["text"]>[0];
 
 /** `basePath`: the paths are single files, and the `name=value` directories below this directory are columns. */
+const hints = { from: "pass options to the source, as in deltaTable(path, options)" };
+
 export function createFrameReader(session: FrameSession, schema?: Schema, basePath?: string): FrameReader {
   // A cluster infers Spark's types by itself.
   const infersAsSpark = session.host.conventions === "spark" && session.host.isOnSpark !== true;
@@ -65,18 +68,12 @@ export function createFrameReader(session: FrameSession, schema?: Schema, basePa
     arrow: (paths, options) => scan("arrow", paths, options),
     avro: (paths, options) => scan("avro", paths, options),
     text: (paths, options) => scan("text", paths, options),
-    from(source, ...rest: readonly unknown[]) {
-      // `sources.map(read.from)` passes an index.
-      if (typeof rest[0] === "object")
-        throw new DatasetError(
-          "invalid-argument",
-          "read.from takes no options; pass them to the source, as in deltaTable(path, options)",
-        );
+    from(source) {
       const input = planOfSource(session, source, schema);
       return createFrame(session, schema === undefined ? input : session.node({ kind: "conform", input, schema }));
     },
   };
-  return routeWarnings(reader, () => session.host.warnings);
+  return routeWarnings(checkMethods("read", reader, { hints }), () => session.host.warnings);
 }
 
 const textSchema: Schema = [{ name: "value", type: { kind: "string" }, nullable: false }];
@@ -211,10 +208,7 @@ export function checkReadOptions(
   const names = { ...known, ...otherNames };
   const aliases = Object.fromEntries(Object.entries(peerNames).filter(([, name]) => name in names));
   const foreign = { schema: { remedy: "call schema(…) first" } };
-  optionChecker<Record<string, unknown>>(names, { isStrict: true, aliases, foreign })(
-    caller,
-    options as Record<string, unknown>,
-  );
+  optionChecker<Record<string, unknown>>(names, { aliases, foreign })(caller, options as Record<string, unknown>);
   const invalid = (rule: string): DatasetError => new DatasetError("invalid-argument", `${caller}: ${rule}`);
   const given = Object.entries(options).filter(([name, value]) => value !== undefined && name in known);
   for (const [name, value] of given) {

@@ -1,8 +1,8 @@
 import type { Readable } from "node:stream";
-import { BuilderStep, warnOnce } from "@tutti/stdx";
+import { BuilderStep, kinds, type OptionNames, warnOnce } from "@tutti/stdx";
+import { checkMethods, checkOptions } from "../../base/call-checks.ts";
 import { checkPath } from "../../files/location.ts";
 import { reportingAbort } from "../../base/aborted.ts";
-import { checkCount } from "../../base/check-argument.ts";
 import { routeWarnings } from "../../base/warnings/context-warnings.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { optionChecker, type OptionChecker } from "../../base/option-checker.ts";
@@ -47,31 +47,30 @@ interface WriterState {
   readonly partitionBy: readonly string[];
 }
 
-/** The values of each option. undefined: they are checked elsewhere. */
-export const writeOptionValues: Readonly<Record<keyof WriteOptions, readonly unknown[] | undefined>> = {
-  compression: ["none", "snappy", "gzip", "zstd"],
-  header: [true, false],
-  sheet: undefined,
-  separator: undefined,
-  escape: ['"', "\\"],
-  formulas: ["keep", "text"],
-  decimal: [".", ","],
-  dateFormat: undefined,
-  timestampFormat: undefined,
-  nullValue: undefined,
-  encoding: undefined,
-  lineEnding: ["\n", "\r\n"],
-  byteOrderMark: [true, false],
-  partitionOverwriteMode: ["static", "dynamic"],
-  singleFile: [true, false],
-  fileBytesMax: undefined,
-  signal: undefined,
-  timeoutMs: undefined,
-  onProgress: undefined,
+/** `checkWriteValues` checks the values that depend on the format. */
+export const writeOptionNames: OptionNames<WriteOptions> = {
+  compression: true,
+  header: kinds.flag,
+  sheet: true,
+  separator: true,
+  escape: kinds.oneOf('"', "\\"),
+  formulas: kinds.oneOf("keep", "text"),
+  decimal: kinds.oneOf(".", ","),
+  dateFormat: true,
+  timestampFormat: true,
+  nullValue: true,
+  encoding: true,
+  lineEnding: kinds.oneOf("\n", "\r\n"),
+  byteOrderMark: kinds.flag,
+  partitionOverwriteMode: kinds.oneOf("static", "dynamic"),
+  singleFile: kinds.flag,
+  fileBytesMax: kinds.count(1),
+  signal: kinds.signal,
+  timeoutMs: true,
+  onProgress: kinds.callback,
 };
 
-const checkNames: OptionChecker<WriteOptions> = optionChecker<WriteOptions>(writeOptionValues, {
-  isStrict: true,
+const checkNames: OptionChecker<WriteOptions> = optionChecker<WriteOptions>(writeOptionNames, {
   aliases: {
     sep: "separator",
     delimiter: "separator",
@@ -85,21 +84,15 @@ const checkNames: OptionChecker<WriteOptions> = optionChecker<WriteOptions>(writ
 
 /** Throws if an option has a value that the format does not support. */
 export function checkWriteValues(caller: string, format: FileFormat, options: WriteOptions): void {
-  for (const [name, allowed] of Object.entries(writeOptionValues)) {
-    const value = options[name as keyof WriteOptions];
-    const values =
-      name !== "compression" || format === "parquet" || format === "avro"
-        ? allowed
-        : isPeerFormat(format)
-          ? ["none"]
-          : ["none", "gzip", "zstd"];
-    if (value === undefined || values === undefined || values.includes(value)) continue;
-    const wanted = values.map((one) => JSON.stringify(one)).join(", ");
-    throw new DatasetError("invalid-argument", `${caller}: ${name} must be one of ${wanted}, got ${shorten(value)}`);
-  }
-  if (options.fileBytesMax !== undefined) checkCount(`${caller}: fileBytesMax`, options.fileBytesMax, 1);
+  const compression = kinds.oneOf(...compressionsOf(format));
+  checkOptions(caller, { compression: options.compression }, { compression });
   checkSpelling(caller, format, options);
   checkPeerOptions(caller, format, options);
+}
+
+function compressionsOf(format: FileFormat): readonly string[] {
+  if (format === "parquet" || format === "avro") return ["none", "snappy", "gzip", "zstd"];
+  return isPeerFormat(format) ? ["none"] : ["none", "gzip", "zstd"];
 }
 
 function checkPeerOptions(caller: string, format: FileFormat, options: WriteOptions): void {
@@ -218,12 +211,15 @@ export function createFrameWriter(
       const rowCount = await run(() => writeToSink(session, plan, call));
       return { table: sink.name, rowCount };
     },
-    saveAsTable: (table, options = {}) =>
+    saveAsTable: (table, options) =>
       run(() => writeTable({ session, plan, state, isInsert: false }, table, options ?? {})),
-    insertInto: (table, options = {}) =>
+    insertInto: (table, options) =>
       run(() => writeTable({ session, plan, state, isInsert: true }, table, options ?? {})),
   };
-  return routeWarnings(writer, () => session.host.warnings);
+  return routeWarnings(
+    checkMethods("write", writer, { counts: { partitionBy: Infinity } }),
+    () => session.host.warnings,
+  );
 }
 
 interface TableParts extends Omit<WriteParts, "format"> {

@@ -1,4 +1,5 @@
 import { warnOnce } from "@tutti/stdx";
+import { checkMethods } from "../../base/call-checks.ts";
 import { routeWarnings } from "../../base/warnings/context-warnings.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { shorten } from "../../base/shorten.ts";
@@ -71,7 +72,7 @@ export function createCatalog(session: FrameSession): Catalog {
     },
     dropTempView: (name) => sql.views.delete(name.toLowerCase()),
   };
-  return routeWarnings(catalog, () => session.host.warnings);
+  return routeWarnings(checkMethods("catalog", catalog), () => session.host.warnings);
 }
 
 function nameOf(method: string, given: unknown): Name {

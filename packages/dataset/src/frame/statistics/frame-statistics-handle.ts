@@ -1,3 +1,4 @@
+import { checkMethods } from "../../base/call-checks.ts";
 import { checkFraction, checkSeed } from "../../base/check-argument.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { shorten } from "../../base/shorten.ts";
@@ -38,80 +39,84 @@ export function createFrameStatistics(frame: unknown, withFixed: (column: Expres
   const measured = frame as FrameToMeasure;
   const one = async (column: Column<never>, options: QueryOptions | undefined): Promise<unknown> =>
     (await measured.agg(() => ({ value: column })).first(options))?.["value"] ?? null;
-  return {
-    corr: (a: string, b: string, options?: QueryOptions) =>
-      one(call("corr_or_nan", asDouble(a), asDouble(b)), checkQueryOptions("corr", options)),
-    cov: (a: string, b: string, options?: QueryOptions) =>
-      one(call("covar_samp", asDouble(a), asDouble(b)), checkQueryOptions("cov", options)),
-    async approxQuantile(name: string, shares: readonly number[], options?: QueryOptions): Promise<number[]> {
-      for (const share of shares) checkFraction("approxQuantile: each probability", share, 1);
-      const columns = shares.map((share, index) => [
-        `q${index}`,
-        call("percentile_approx", asDouble(name), asShare(share)),
-      ]);
-      const row = await measured
-        .agg(() => Object.fromEntries(columns))
-        .first(checkQueryOptions("approxQuantile", options));
-      return shares
-        .map((_, index) => row?.[`q${index}`])
-        .filter((value): value is number => value !== null && value !== undefined);
+  return checkMethods(
+    "stat",
+    {
+      corr: (a: string, b: string, options?: QueryOptions) =>
+        one(call("corr_or_nan", asDouble(a), asDouble(b)), checkQueryOptions("corr", options)),
+      cov: (a: string, b: string, options?: QueryOptions) =>
+        one(call("covar_samp", asDouble(a), asDouble(b)), checkQueryOptions("cov", options)),
+      async approxQuantile(name: string, shares: readonly number[], options?: QueryOptions): Promise<number[]> {
+        for (const share of shares) checkFraction("approxQuantile: each probability", share, 1);
+        const columns = shares.map((share, index) => [
+          `q${index}`,
+          call("percentile_approx", asDouble(name), asShare(share)),
+        ]);
+        const row = await measured
+          .agg(() => Object.fromEntries(columns))
+          .first(checkQueryOptions("approxQuantile", options));
+        return shares
+          .map((_, index) => row?.[`q${index}`])
+          .filter((value): value is number => value !== null && value !== undefined);
+      },
+      async crosstab(a: string, b: string, options?: QueryOptions): Promise<unknown> {
+        const fixed = withFixed(toExpression(named(b))) as FrameToMeasure;
+        const rows = await fixed.select(b).distinct().orderBy(b).collect(checkQueryOptions("crosstab", options));
+        const values = rows.map((row) => row[b]).filter((value) => value !== null);
+        if (values.length > crosstabColumnsMax) {
+          throw new DatasetError(
+            "too-many-rows",
+            `crosstab supports at most ${crosstabColumnsMax} distinct values as columns, got ${values.length}`,
+          );
+        }
+        const key = call("coalesce", named(a).cast({ dataType: { kind: "string" } } as never), "null").as(`${a}_${b}`);
+        const counted = call("coalesce", call("count"), 0n);
+        return fixed
+          .groupBy(key)
+          .pivot(b, values)
+          .agg(() => ({ count: counted }));
+      },
+      async freqItems(
+        names: readonly string[],
+        support: number = 0.01,
+        given?: QueryOptions,
+      ): Promise<Record<string, unknown[]>> {
+        const options = checkQueryOptions("freqItems", given);
+        checkFraction("freqItems: support", support, 1);
+        const total = Number(await one(call("count"), options));
+        const frequent: Record<string, unknown[]> = {};
+        for (const name of names) {
+          const rows = await measured
+            .groupBy(name)
+            .agg(() => ({ count_of_rows: call("count") }))
+            .collect(options);
+          frequent[name] = rows.filter((row) => Number(row["count_of_rows"]) > support * total).map((row) => row[name]);
+        }
+        return frequent;
+      },
+      sampleBy(name: string, fractions: ReadonlyMap<unknown, number>, seed: number = 42): unknown {
+        checkSeed("sampleBy", seed);
+        if (!(fractions instanceof Map) || fractions.size === 0) {
+          throw new DatasetError(
+            "invalid-argument",
+            `sampleBy: fractions must be a non-empty Map from values to fractions, got ${shorten(fractions)}`,
+          );
+        }
+        for (const fraction of fractions.values()) checkFraction("sampleBy: each fraction", fraction, 1);
+        const branches = Array.from(fractions, ([value, fraction]) => ({
+          when: toExpression(call("equal_null", named(name), value)),
+          value: toExpression(asShare(fraction)),
+        }));
+        const share = createColumn<never>({ kind: "case", branches, otherwise: toExpression(asShare(0)) });
+        const chance = "tutti_chance";
+        return measured
+          .withColumn(chance, call("rand", seed))
+          .filter(call("lt", named(chance), share))
+          .drop(chance);
+      },
     },
-    async crosstab(a: string, b: string, options?: QueryOptions): Promise<unknown> {
-      const fixed = withFixed(toExpression(named(b))) as FrameToMeasure;
-      const rows = await fixed.select(b).distinct().orderBy(b).collect(checkQueryOptions("crosstab", options));
-      const values = rows.map((row) => row[b]).filter((value) => value !== null);
-      if (values.length > crosstabColumnsMax) {
-        throw new DatasetError(
-          "too-many-rows",
-          `crosstab supports at most ${crosstabColumnsMax} distinct values as columns, got ${values.length}`,
-        );
-      }
-      const key = call("coalesce", named(a).cast({ dataType: { kind: "string" } } as never), "null").as(`${a}_${b}`);
-      const counted = call("coalesce", call("count"), 0n);
-      return fixed
-        .groupBy(key)
-        .pivot(b, values)
-        .agg(() => ({ count: counted }));
-    },
-    async freqItems(
-      names: readonly string[],
-      support: number = 0.01,
-      given?: QueryOptions,
-    ): Promise<Record<string, unknown[]>> {
-      const options = checkQueryOptions("freqItems", given);
-      checkFraction("freqItems: support", support, 1);
-      const total = Number(await one(call("count"), options));
-      const frequent: Record<string, unknown[]> = {};
-      for (const name of names) {
-        const rows = await measured
-          .groupBy(name)
-          .agg(() => ({ count_of_rows: call("count") }))
-          .collect(options);
-        frequent[name] = rows.filter((row) => Number(row["count_of_rows"]) > support * total).map((row) => row[name]);
-      }
-      return frequent;
-    },
-    sampleBy(name: string, fractions: ReadonlyMap<unknown, number>, seed: number = 42): unknown {
-      checkSeed("sampleBy", seed);
-      if (!(fractions instanceof Map) || fractions.size === 0) {
-        throw new DatasetError(
-          "invalid-argument",
-          `sampleBy: fractions must be a non-empty Map from values to fractions, got ${shorten(fractions)}`,
-        );
-      }
-      for (const fraction of fractions.values()) checkFraction("sampleBy: each fraction", fraction, 1);
-      const branches = Array.from(fractions, ([value, fraction]) => ({
-        when: toExpression(call("equal_null", named(name), value)),
-        value: toExpression(asShare(fraction)),
-      }));
-      const share = createColumn<never>({ kind: "case", branches, otherwise: toExpression(asShare(0)) });
-      const chance = "tutti_chance";
-      return measured
-        .withColumn(chance, call("rand", seed))
-        .filter(call("lt", named(chance), share))
-        .drop(chance);
-    },
-  };
+    { counts: { freqItems: 3, sampleBy: 3 } },
+  );
 }
 
 function asDouble(name: string): Column<never> {

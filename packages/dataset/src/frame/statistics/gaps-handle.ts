@@ -1,6 +1,5 @@
-import { warnOnce } from "@tutti/stdx";
-import { warnOfSurplusArguments } from "../../base/warnings/surplus-arguments.ts";
-import { DatasetError } from "../../base/dataset-error.ts";
+import { checkMethods } from "../../base/call-checks.ts";
+import { DatasetError, invalidArgument } from "../../base/dataset-error.ts";
 import type { PlanNode, PlanShape } from "../../plan/plan-node.ts";
 import { shorten } from "../../base/shorten.ts";
 import { optionChecker, type OptionChecker } from "../../base/option-checker.ts";
@@ -23,7 +22,7 @@ const checkDropOptions: OptionChecker<DropOptions> = optionChecker<DropOptions>(
 
 /** Implements `frame.na`. */
 export function createGaps(input: PlanNode, derive: (shape: PlanShape) => unknown): object {
-  return warnOfSurplusArguments("na", {
+  return checkMethods("na", {
     drop(options?: DropOptions): unknown {
       const { how = "any", presentMin, columns } = checkDropOptions("na.drop", options);
       if (how !== "any" && how !== "all") {
@@ -42,10 +41,7 @@ export function createGaps(input: PlanNode, derive: (shape: PlanShape) => unknow
       const isByColumn = typeof value === "object" && value !== null;
       if (!isByColumn) checkColumns("na.fill", columns);
       else if (columns !== undefined)
-        warnOnce(
-          "TUTTI_IGNORED_OPTION",
-          "na.fill ignores its second argument, because the first one names the columns",
-        );
+        throw invalidArgument("na.fill takes no second argument if the first one names the columns");
       const fills = isByColumn
         ? Object.entries(value).map(([name, one]) => ({ names: [name], value: literalOf(one) }))
         : [{ value: literalOf(value), ...(columns === undefined ? {} : { names: columns }) }];
@@ -54,10 +50,7 @@ export function createGaps(input: PlanNode, derive: (shape: PlanShape) => unknow
     replace(pairs: ReadonlyMap<unknown, unknown>, columns?: readonly string[]): unknown {
       checkColumns("na.replace", columns);
       if (!(Symbol.iterator in Object(pairs)))
-        warnOnce(
-          "TUTTI_IGNORED_OPTION",
-          "na.replace replaces nothing, because pairs is not a Map; use new Map([[from, to]])",
-        );
+        throw invalidArgument("na.replace: pairs must be a Map; use new Map([[from, to]])");
       const literals = Array.from(pairs, ([from, to]) => [literalOf(from), literalOf(to)] as const);
       return derive({
         kind: "replaceValues",

@@ -1,4 +1,5 @@
-import { kinds, warnOnce } from "@tutti/stdx";
+import { kinds } from "@tutti/stdx";
+import { checkArguments } from "../../base/call-checks.ts";
 import { checkFunction, checkSeed } from "../../base/check-argument.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { Shape } from "../../frame/columns/column-types.ts";
@@ -56,7 +57,7 @@ type AnyOptions = Partial<Record<keyof CrossValidationOptions<Shape, unknown, un
 const checkNames: OptionChecker<AnyOptions> = mlOptionChecker<AnyOptions>({
   candidates: true,
   evaluate: true,
-  prefer: true,
+  prefer: kinds.oneOf("highest", "lowest"),
   foldCount: kinds.count(2),
   seed: true,
   stratify: true,
@@ -80,6 +81,7 @@ export async function crossValidate<S extends Shape, N, M>(
   frame: DataFrame<S> & HasColumns<S, N>,
   options: CrossValidationOptions<S, N, M>,
 ): Promise<CrossValidation<M>> {
+  checkArguments("crossValidate", arguments, 2);
   planOf("crossValidate", frame);
   const {
     candidates,
@@ -90,7 +92,6 @@ export async function crossValidate<S extends Shape, N, M>(
     stratify,
     ...fitOptions
   } = checkNames("crossValidate", options);
-  checkPreference(prefer);
   if (stratify !== undefined) checkColumnNames("crossValidate", { stratify });
   if (!Array.isArray(candidates) || candidates.length === 0)
     throw new DatasetError(
@@ -136,12 +137,4 @@ function splitFold<S extends Shape>(
   const [before, test, after] = parts as [DataFrame<S>, DataFrame<S>, DataFrame<S>];
   const isFirst = fold === 0;
   return { test, train: isFirst ? after : fold === foldCount - 1 ? before : (before.union(after as never) as never) };
-}
-
-/** Any value but "highest" picks the lowest score. That is an error, unless the value asks for it. */
-function checkPreference(prefer: string): void {
-  if (prefer === "highest" || prefer === "lowest") return;
-  const message = `crossValidate: prefer must be "highest" or "lowest", got ${shorten(prefer)}`;
-  if (!/^(min|low|small|least)/i.test(prefer)) throw new DatasetError("invalid-argument", message);
-  warnOnce("TUTTI_IGNORED_OPTION", `${message}; using "lowest"`);
 }

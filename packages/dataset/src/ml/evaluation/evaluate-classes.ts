@@ -1,3 +1,5 @@
+import { kinds } from "@tutti/stdx";
+import { checkArguments } from "../../base/call-checks.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { OptionChecker } from "../../base/option-checker.ts";
 import type { Shape } from "../../frame/columns/column-types.ts";
@@ -55,7 +57,7 @@ export interface ClassesOptions<L extends string = string, P extends string = st
 }
 
 const checkNames: OptionChecker<ClassesOptions> = mlOptionChecker<ClassesOptions>(
-  { label: true, prediction: true, classes: true, signal: true },
+  { label: true, prediction: true, classes: true, signal: kinds.signal },
   { bare: "label" },
 );
 
@@ -68,6 +70,7 @@ export async function evaluateClasses<S extends Shape, const L extends string, c
   options: ClassesOptions<L, P>,
 ): Promise<ClassesScores>;
 export async function evaluateClasses(frame: unknown, options: ClassesOptions): Promise<ClassesScores> {
+  checkArguments("evaluateClasses", arguments, 2);
   const { label, prediction, classes: known, signal } = checkNames("evaluateClasses", options);
   planOf("evaluateClasses", frame);
   const names = [label, comparedColumn(label, prediction, "prediction")] as const;

@@ -1,4 +1,5 @@
-import { warnOnce } from "@tutti/stdx";
+import { kinds, warnOnce } from "@tutti/stdx";
+import { checkArguments } from "../../base/call-checks.ts";
 import type { OptionChecker } from "../../base/option-checker.ts";
 import type { Shape } from "../../frame/columns/column-types.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
@@ -33,7 +34,7 @@ export interface RegressionScores {
 type RegressionOptions = FitOptions & { readonly label: string; readonly prediction?: string };
 
 const checkRegressionOptions: OptionChecker<RegressionOptions> = mlOptionChecker<RegressionOptions>(
-  { label: true, prediction: true, signal: true },
+  { label: true, prediction: true, signal: kinds.signal },
   { bare: "label" },
 );
 
@@ -46,6 +47,7 @@ export async function evaluateRegression<
   frame: DataFrame<S> & HasColumns<S, FeaturesAndLabel<never, L | P>>,
   options: FitOptions & { readonly label: L; readonly prediction?: P },
 ): Promise<RegressionScores> {
+  checkArguments("evaluateRegression", arguments, 2);
   checkRegressionOptions("evaluateRegression", options);
   const names = [options.label, comparedColumn(options.label, options.prediction, "prediction")];
   return await withBlocks({ operation: "evaluateRegression", frame, numbers: names }, options, async (blocks) => {
@@ -80,7 +82,7 @@ export interface ClassificationScores extends ScoresOfClass {
 type ClassificationOptions = FitOptions & { readonly label: string; readonly probability?: string };
 
 const checkClassificationOptions: OptionChecker<ClassificationOptions> = mlOptionChecker<ClassificationOptions>(
-  { label: true, probability: true, signal: true },
+  { label: true, probability: true, signal: kinds.signal },
   { bare: "label" },
 );
 
@@ -96,6 +98,7 @@ export async function evaluateClassification<
   frame: DataFrame<S> & HasColumns<S, FeaturesAndLabel<never, L | P>>,
   options: FitOptions & { readonly label: L; readonly probability?: P },
 ): Promise<ClassificationScores> {
+  checkArguments("evaluateClassification", arguments, 2);
   checkClassificationOptions("evaluateClassification", options);
   const names = [comparedColumn(options.label, options.probability, "probability"), options.label];
   return await withBlocks(

@@ -1,3 +1,5 @@
+import { isFromIteration } from "@tutti/stdx";
+import { checkArguments } from "../../base/call-checks.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { Shape } from "../../frame/columns/column-types.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
@@ -33,6 +35,8 @@ export function trainTestSplit<S extends Shape>(
   options?: SplitOptions,
 ): { readonly train: DataFrame<S>; readonly test: DataFrame<S> };
 export function trainTestSplit<S extends Shape>(frame: DataFrame<S>, options?: SplitOptions): unknown {
+  checkArguments("trainTestSplit", arguments, 2);
+  if (isFromIteration(arguments)) options = {};
   const { testShare = 0.25, seed = 42, stratify } = checkNames("trainTestSplit", options);
   planOf("trainTestSplit", frame);
   if (!(testShare > 0 && testShare < 1))

@@ -1,3 +1,4 @@
+import { checkArguments } from "../../base/call-checks.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { OptionChecker } from "../../base/option-checker.ts";
 import { shorten } from "../../base/shorten.ts";
@@ -51,6 +52,7 @@ const checkNames: OptionChecker<AnyOptions> = mlOptionChecker<AnyOptions>({
 export function bucketizer<const C extends string, const O extends string, const U extends Unseen = "error">(
   options: BucketizerOptions<C, O, U>,
 ): Transformer<{ readonly [K in C]: LabelValue }, { readonly [K in O]: number | NullIfUnseen<U> }> {
+  checkArguments("bucketizer", arguments, 1);
   const { column, output, invalid = "error" } = checkNames(operation, options);
   checkColumnNames(operation, { column, output });
   checkUnseen(operation, invalid, "invalid");

@@ -1,4 +1,5 @@
 import { kinds } from "@tutti/stdx";
+import { checkArguments } from "../../base/call-checks.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { OptionChecker } from "../../base/option-checker.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
@@ -61,19 +62,16 @@ type AnyOptions = CountVectorizerOptions<string, string, boolean>;
 
 const operation = "countVectorizer";
 
-const checkNames: OptionChecker<AnyOptions> = mlOptionChecker<AnyOptions>(
-  {
-    column: true,
-    output: true,
-    wordsMax: kinds.count(1),
-    rowsMin: kinds.finite(kinds.number(0)),
-    rowsMax: kinds.number(0),
-    countMin: kinds.finite(kinds.number(0)),
-    isBinary: true,
-    isSparse: true,
-  },
-  { flags: ["isBinary", "isSparse"] },
-);
+const checkNames: OptionChecker<AnyOptions> = mlOptionChecker<AnyOptions>({
+  column: true,
+  output: true,
+  wordsMax: kinds.count(1),
+  rowsMin: kinds.finite(kinds.number(0)),
+  rowsMax: kinds.number(0),
+  countMin: kinds.finite(kinds.number(0)),
+  isBinary: kinds.flag,
+  isSparse: kinds.flag,
+});
 
 /**
  * Learns a vocabulary, and turns lists of words into vectors of their counts. Spark and scikit-learn:
@@ -82,6 +80,7 @@ const checkNames: OptionChecker<AnyOptions> = mlOptionChecker<AnyOptions>(
 export function countVectorizer<const C extends string, const O extends string, const S extends boolean = false>(
   options: CountVectorizerOptions<C, O, S>,
 ): Estimator<{ readonly [K in C]: readonly string[] }, CountVectorizerModel<C, O, S>> {
+  checkArguments("countVectorizer", arguments, 1);
   const { column, output, isBinary = false, isSparse } = checkNames(operation, options);
   const { wordsMax = 2 ** 18, rowsMin = 1, rowsMax = Infinity, countMin = 1 } = options;
   checkColumnNames(operation, { column, output });

@@ -1,4 +1,5 @@
 import { kinds } from "@tutti/stdx";
+import { checkArguments } from "../../base/call-checks.ts";
 import type { OptionChecker } from "../../base/option-checker.ts";
 import { checkColumnNames } from "../data/feature-columns.ts";
 import { vectorOutput, type SparseOptions, type VectorOf } from "../data/vector-output.ts";
@@ -23,10 +24,13 @@ type AnyOptions = HashingOptions<string, string, boolean>;
 
 const sizeMax = 2 ** 24;
 
-const checkNames: OptionChecker<AnyOptions> = mlOptionChecker<AnyOptions>(
-  { column: true, output: true, size: kinds.count(1, sizeMax), isNormalized: true, isSparse: true },
-  { flags: ["isNormalized", "isSparse"] },
-);
+const checkNames: OptionChecker<AnyOptions> = mlOptionChecker<AnyOptions>({
+  column: true,
+  output: true,
+  size: kinds.count(1, sizeMax),
+  isNormalized: kinds.flag,
+  isSparse: kinds.flag,
+});
 
 /**
  * Counts words in the entries that their hashes choose, without a vocabulary. The entries are those of scikit-learn's
@@ -35,6 +39,7 @@ const checkNames: OptionChecker<AnyOptions> = mlOptionChecker<AnyOptions>(
 export function hashingTf<const C extends string, const O extends string, const S extends boolean = false>(
   options: HashingOptions<C, O, S>,
 ): Transformer<{ readonly [K in C]: readonly string[] }, { readonly [K in O]: VectorOf<S> }> {
+  checkArguments("hashingTf", arguments, 1);
   const { column, output, size = 2 ** 18, isNormalized = false, isSparse } = checkNames("hashingTf", options);
   checkColumnNames("hashingTf", { column, output });
   const kernel = kernelOf("hashing", { size, isNormalized });

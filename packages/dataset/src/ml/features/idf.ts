@@ -1,4 +1,5 @@
 import { kinds } from "@tutti/stdx";
+import { checkArguments } from "../../base/call-checks.ts";
 import type { OptionChecker } from "../../base/option-checker.ts";
 import { createModel, featuresOf, numbersOfFeatures, type FeatureData } from "../create-model.ts";
 import { withBlocks } from "../data/feature-blocks.ts";
@@ -38,10 +39,12 @@ type AnyOptions = IdfOptions<string, string, boolean>;
 
 const operation = "idf";
 
-const checkNames: OptionChecker<AnyOptions> = mlOptionChecker<AnyOptions>(
-  { column: true, output: true, rowsMin: kinds.count(), isSparse: true },
-  { flags: ["isSparse"] },
-);
+const checkNames: OptionChecker<AnyOptions> = mlOptionChecker<AnyOptions>({
+  column: true,
+  output: true,
+  rowsMin: kinds.count(),
+  isSparse: kinds.flag,
+});
 
 /**
  * Weighs vectors by the inverse document frequency. The weight of an entry that is above 0 in `n` of `N` rows is
@@ -50,6 +53,7 @@ const checkNames: OptionChecker<AnyOptions> = mlOptionChecker<AnyOptions>(
 export function idf<const C extends string, const O extends string, const S extends boolean = false>(
   options: IdfOptions<C, O, S>,
 ): Estimator<FeaturesAndLabel<C>, IdfModel<C, O, S>> {
+  checkArguments("idf", arguments, 1);
   const { column, output, rowsMin = 0, isSparse } = checkNames(operation, options);
   checkColumnNames(operation, { column, output });
   const kind = "idf";

@@ -1,3 +1,4 @@
+import { checkArguments } from "../../base/call-checks.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { OptionChecker } from "../../base/option-checker.ts";
 import { shorten } from "../../base/shorten.ts";
@@ -59,6 +60,7 @@ const checkNames: OptionChecker<ImputerOptions<string>> = mlOptionChecker<Impute
 export function imputer<const F extends string>(
   options: ImputerOptions<F>,
 ): Estimator<FeaturesAndLabel<F>, ImputerModel<F>> {
+  checkArguments("imputer", arguments, 1);
   const { strategy = "mean" } = checkNames("imputer", options);
   const features = checkFeatures("imputer", options.features);
   if (!["mean", "median", "mode"].includes(strategy as string) && !Number.isFinite(strategy))

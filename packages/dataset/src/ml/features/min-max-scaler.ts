@@ -1,3 +1,4 @@
+import { checkArguments } from "../../base/call-checks.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { OptionChecker } from "../../base/option-checker.ts";
 import { shorten } from "../../base/shorten.ts";
@@ -69,6 +70,7 @@ const checkNames: OptionChecker<AnyOptions> = mlOptionChecker<AnyOptions>({
 export function minMaxScaler<const F extends string, const O extends string = never>(
   options: MinMaxScalerOptions<F, O>,
 ): Estimator<FeaturesAndLabel<F>, MinMaxScalerModel<F, O>> {
+  checkArguments("minMaxScaler", arguments, 1);
   const { output, min = 0, max = 1 } = checkNames(operation, options);
   const features = checkFeatures(operation, options.features);
   if (output !== undefined) checkColumnNames(operation, { output });

@@ -1,4 +1,5 @@
 import { kinds } from "@tutti/stdx";
+import { checkArguments } from "../../base/call-checks.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { OptionChecker } from "../../base/option-checker.ts";
 import { arrayOf, stringType } from "../../plan/data-type.ts";
@@ -30,6 +31,7 @@ const checkNames: OptionChecker<NGramOptions<string, string>> = mlOptionChecker<
 export function nGrams<const C extends string, const O extends string>(
   options: NGramOptions<C, O>,
 ): WordTransformer<C, O> {
+  checkArguments("nGrams", arguments, 1);
   const { column, output, size = 2, sizeMin = size } = checkNames("nGrams", options);
   checkColumnNames("nGrams", { column, output });
   if (sizeMin > size)

@@ -1,4 +1,5 @@
 import { kinds } from "@tutti/stdx";
+import { checkArguments } from "../../base/call-checks.ts";
 import type { OptionChecker } from "../../base/option-checker.ts";
 import { checkColumnNames, checkFeatures } from "../data/feature-columns.ts";
 import type { VectorOf } from "../data/vector-output.ts";
@@ -25,10 +26,12 @@ type AnyOptions = NormalizerOptions<string, string, boolean>;
 
 const operation = "normalizer";
 
-const checkNames: OptionChecker<AnyOptions> = mlOptionChecker<AnyOptions>(
-  { features: true, output: true, p: kinds.number(1), isSparse: true },
-  { flags: ["isSparse"] },
-);
+const checkNames: OptionChecker<AnyOptions> = mlOptionChecker<AnyOptions>({
+  features: true,
+  output: true,
+  p: kinds.number(1),
+  isSparse: kinds.flag,
+});
 
 /**
  * Joins the features of each row to a vector, and scales it to the norm 1. A vector of zeros stays as it is. The result
@@ -37,6 +40,7 @@ const checkNames: OptionChecker<AnyOptions> = mlOptionChecker<AnyOptions>(
 export function normalizer<const F extends string, const O extends string, const S extends boolean = false>(
   options: NormalizerOptions<F, O, S>,
 ): Transformer<FeaturesAndLabel<F>, { readonly [K in O]: VectorOf<S> }> {
+  checkArguments("normalizer", arguments, 1);
   const { output, p = 2, isSparse = false } = checkNames(operation, options);
   const features = checkFeatures(operation, options.features);
   checkColumnNames(operation, { output });

@@ -1,3 +1,5 @@
+import { kinds } from "@tutti/stdx";
+import { checkArguments } from "../../base/call-checks.ts";
 import type { OptionChecker } from "../../base/option-checker.ts";
 import { col, lit, when } from "../../frame/functions/core-functions.ts";
 import { array, transform } from "../../frame/functions/special-functions.ts";
@@ -41,8 +43,8 @@ export interface OneHotModel<C extends string, O extends string, U extends Unsee
 type EncoderOptions = LabelOptions<string, string, Unseen> & SparseOptions<boolean> & { readonly keepsLast?: boolean };
 
 const checkNames: OptionChecker<EncoderOptions> = mlOptionChecker<EncoderOptions>(
-  { column: true, output: true, unseen: true, keepsLast: true, isSparse: true },
-  { flags: ["keepsLast", "isSparse"], foreign: { dropLast: { remedy: "use keepsLast, which is the opposite" } } },
+  { column: true, output: true, unseen: true, keepsLast: kinds.flag, isSparse: kinds.flag },
+  { foreign: { dropLast: { remedy: "use keepsLast, which is the opposite" } } },
 );
 
 /**
@@ -64,6 +66,7 @@ export function oneHotEncoder<
       readonly keepsLast?: boolean;
     },
 ): Estimator<{ readonly [K in C]: LabelText }, OneHotModel<C, O, U, S>> {
+  checkArguments("oneHotEncoder", arguments, 1);
   checkNames("oneHotEncoder", options);
   const { column, output, unseen = "error", keepsLast = false, isSparse } = options;
   checkUnseen("oneHotEncoder", unseen);

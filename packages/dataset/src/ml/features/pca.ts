@@ -1,4 +1,5 @@
 import { kinds } from "@tutti/stdx";
+import { checkArguments } from "../../base/call-checks.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { OptionChecker } from "../../base/option-checker.ts";
 import {
@@ -71,6 +72,7 @@ const checkNames: OptionChecker<PcaOptions<string, string>> = mlOptionChecker<Pc
 export function pca<const F extends string, const O extends string>(
   options: PcaOptions<F, O>,
 ): Estimator<FeaturesAndLabel<F>, PcaModel<F, O>> {
+  checkArguments("pca", arguments, 1);
   const { output, componentCount } = checkNames("pca", options);
   const features = checkFeatures("pca", options.features);
   checkColumnNames("pca", { output });

@@ -1,4 +1,5 @@
 import { kinds } from "@tutti/stdx";
+import { checkArguments } from "../../base/call-checks.ts";
 import type { OptionChecker } from "../../base/option-checker.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
 import { percentileApprox } from "../../frame/functions/group-functions.ts";
@@ -66,6 +67,7 @@ const checkNames: OptionChecker<AnyOptions> = mlOptionChecker<AnyOptions>({
 export function quantileDiscretizer<const C extends string, const O extends string, const U extends Unseen = "error">(
   options: QuantileOptions<C, O, U>,
 ): Estimator<{ readonly [K in C]: LabelValue }, QuantileModel<C, O, U>> {
+  checkArguments("quantileDiscretizer", arguments, 1);
   const { column, output, bucketCount = 2, invalid = "error" } = checkNames(operation, options);
   checkColumnNames(operation, { column, output });
   checkUnseen(operation, invalid, "invalid");

@@ -1,3 +1,4 @@
+import { checkArguments } from "../../base/call-checks.ts";
 import type { OptionChecker } from "../../base/option-checker.ts";
 import { createModel, featuresOf, numbersOfFeatures, type FeatureData } from "../create-model.ts";
 import { withBlocks } from "../data/feature-blocks.ts";
@@ -34,6 +35,7 @@ const checkNames: OptionChecker<{ readonly features: readonly string[] }> = mlOp
 export function standardScaler<const F extends string>(options: {
   readonly features: readonly F[];
 }): Estimator<FeaturesAndLabel<F>, ScalerModel<F>> {
+  checkArguments("standardScaler", arguments, 1);
   checkNames("standardScaler", options);
   const features = checkFeatures("standardScaler", options.features);
   const kind = "standard-scaler";

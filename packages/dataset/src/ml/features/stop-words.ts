@@ -1,3 +1,4 @@
+import { checkArguments } from "../../base/call-checks.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { OptionChecker } from "../../base/option-checker.ts";
 import { shorten } from "../../base/shorten.ts";
@@ -61,6 +62,7 @@ const checkNames: OptionChecker<StopWordsOptions<string, string>> = mlOptionChec
 export function stopWordsRemover<const C extends string, const O extends string>(
   options: StopWordsOptions<C, O>,
 ): WordTransformer<C, O> {
+  checkArguments("stopWordsRemover", arguments, 1);
   const { column, output, words: given = englishStopWords } = checkNames("stopWordsRemover", options);
   checkColumnNames("stopWordsRemover", { column, output });
   if (!Array.isArray(given) || !given.every((word) => typeof word === "string"))

@@ -1,3 +1,4 @@
+import { checkArguments } from "../../base/call-checks.ts";
 import type { OptionChecker } from "../../base/option-checker.ts";
 import type { Int } from "../../frame/columns/schema.ts";
 import { checkModelData, createModel, type ModelData } from "../create-model.ts";
@@ -63,6 +64,7 @@ const checkNames: OptionChecker<LabelOptions<string, string, Unseen>> = mlOption
 export function stringIndexer<const C extends string, const O extends string, const U extends Unseen = "error">(
   options: LabelOptions<C, O, U>,
 ): Estimator<{ readonly [K in C]: LabelText }, StringIndexerModel<C, O, U>> {
+  checkArguments("stringIndexer", arguments, 1);
   checkNames("stringIndexer", options);
   const { column, output, unseen = "error" } = options;
   checkUnseen("stringIndexer", unseen);

@@ -1,4 +1,5 @@
 import { kinds } from "@tutti/stdx";
+import { checkArguments } from "../../base/call-checks.ts";
 import type { OptionChecker } from "../../base/option-checker.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
 import { readWords } from "../data/read-words.ts";
@@ -45,10 +46,12 @@ export interface TfIdfModel<C extends string, O extends string, S extends boolea
 
 type AnyOptions = TfIdfOptions<string, string, boolean>;
 
-const checkNames: OptionChecker<AnyOptions> = mlOptionChecker<AnyOptions>(
-  { column: true, output: true, wordsMax: kinds.count(), isSparse: true },
-  { flags: ["isSparse"] },
-);
+const checkNames: OptionChecker<AnyOptions> = mlOptionChecker<AnyOptions>({
+  column: true,
+  output: true,
+  wordsMax: kinds.count(),
+  isSparse: kinds.flag,
+});
 
 /**
  * Turns lists of words into vectors: how often each word occurs, times its weight, scaled to length 1. The weight of a
@@ -58,6 +61,7 @@ const checkNames: OptionChecker<AnyOptions> = mlOptionChecker<AnyOptions>(
 export function tfIdf<const C extends string, const O extends string, const S extends boolean = false>(
   options: TfIdfOptions<C, O, S>,
 ): Estimator<{ readonly [K in C]: readonly string[] }, TfIdfModel<C, O, S>> {
+  checkArguments("tfIdf", arguments, 1);
   checkNames("tfIdf", options);
   const { column, output, wordsMax = 1000, isSparse } = options;
   const kind = "tf-idf";

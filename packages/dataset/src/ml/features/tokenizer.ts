@@ -1,3 +1,4 @@
+import { checkArguments } from "../../base/call-checks.ts";
 import type { OptionChecker } from "../../base/option-checker.ts";
 import { col } from "../../frame/functions/core-functions.ts";
 import { lower, regexpExtractAll } from "../../frame/functions/string-functions.ts";
@@ -30,6 +31,7 @@ export function tokenizer<const C extends string, const O extends string>({
   readonly output: O;
 }): Transformer<{ readonly [K in C]: string }, { readonly [K in O]: readonly string[] }>;
 export function tokenizer(options: TokenizerOptions): unknown {
+  checkArguments("tokenizer", arguments, 1);
   const { column, output } = checkNames("tokenizer", options);
   return tokenizerOf({ column, output }, "marks");
 }

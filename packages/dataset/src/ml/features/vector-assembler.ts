@@ -1,3 +1,5 @@
+import { kinds } from "@tutti/stdx";
+import { checkArguments } from "../../base/call-checks.ts";
 import type { OptionChecker } from "../../base/option-checker.ts";
 import type { Column } from "../../frame/columns/column.ts";
 import { array, concat } from "../../frame/functions/special-functions.ts";
@@ -26,10 +28,11 @@ type AnyOptions = VectorAssemblerOptions<string, string, boolean>;
 
 const operation = "vectorAssembler";
 
-const checkNames: OptionChecker<AnyOptions> = mlOptionChecker<AnyOptions>(
-  { features: true, output: true, isSparse: true },
-  { flags: ["isSparse"] },
-);
+const checkNames: OptionChecker<AnyOptions> = mlOptionChecker<AnyOptions>({
+  features: true,
+  output: true,
+  isSparse: kinds.flag,
+});
 
 /**
  * Joins numbers and vectors to one vector. Estimators take the columns themselves, too. A NULL number becomes a NULL
@@ -39,6 +42,7 @@ const checkNames: OptionChecker<AnyOptions> = mlOptionChecker<AnyOptions>(
 export function vectorAssembler<const F extends string, const O extends string, const S extends boolean = false>(
   options: VectorAssemblerOptions<F, O, S>,
 ): Transformer<FeaturesAndLabel<F>, { readonly [K in O]: VectorOf<S> }> {
+  checkArguments("vectorAssembler", arguments, 1);
   const { output, isSparse = false } = checkNames(operation, options);
   const features = checkFeatures(operation, options.features);
   checkColumnNames(operation, { output });

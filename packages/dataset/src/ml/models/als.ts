@@ -1,4 +1,5 @@
 import { kinds } from "@tutti/stdx";
+import { checkArguments } from "../../base/call-checks.ts";
 import { checkSeed } from "../../base/check-argument.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { shorten } from "../../base/shorten.ts";
@@ -58,17 +59,18 @@ const checkNames: OptionChecker<AlsOptions<string, string, string>> = mlOptionCh
     rating: true,
     rank: kinds.count(1),
     rounds: kinds.count(1),
-    ridge: kinds.lenient(kinds.finite(kinds.positive)),
+    ridge: kinds.finite(kinds.positive),
     alpha: kinds.orNull(kinds.finite(kinds.number(0))),
     seed: true,
   },
-  { foreign: { regParam: { use: "ridge", isHarmful: (value) => ![0, defaultRidge].includes(Number(value)) } } },
+  { foreign: { regParam: { use: "ridge" } } },
 );
 
 /** Recommends items to users by the ratings of users with a similar taste: alternating least squares. */
 export function als<const U extends string, const I extends string, const R extends string>(
   options: AlsOptions<U, I, R>,
 ): Estimator<UserAndItem<U, I> & { readonly [K in R]: LabelValue }, AlsModel<U, I>> {
+  checkArguments("als", arguments, 1);
   checkNames("als", options);
   const { user, item, rating, rank = 10, rounds = 20, ridge = defaultRidge, alpha, seed = 0 } = options;
   checkSeed("als", seed);

@@ -1,4 +1,5 @@
-import { kinds, warnOnce } from "@tutti/stdx";
+import { kinds } from "@tutti/stdx";
+import { checkArguments } from "../../base/call-checks.ts";
 import { checkSeed } from "../../base/check-argument.ts";
 import { warnUnconverged } from "../../base/warnings/convergence.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
@@ -85,6 +86,7 @@ const checkNames: OptionChecker<BisectingKMeansOptions<string>> = mlOptionChecke
 export function bisectingKMeans<const F extends string>(
   options: BisectingKMeansOptions<F>,
 ): Estimator<FeaturesAndLabel<F>, BisectingKMeansModel<F>> {
+  checkArguments("bisectingKMeans", arguments, 1);
   const { clusterCount, seed = 0, rounds = 100, tolerance = 1e-6, splitRowsMin = 1 } = checkNames(operation, options);
   const features = checkFeatures(operation, options.features);
   checkSeed(operation, seed);
@@ -99,11 +101,6 @@ export function bisectingKMeans<const F extends string>(
         async (blocks) => {
           const found = await bisectClusters(blocks, { clusterCount, seed, rounds, tolerance, splitRowsMin });
           if (!found.hasConverged) warnUnconverged(operation, rounds, "raise rounds or tolerance");
-          if (found.centers.length < clusterCount)
-            warnOnce(
-              "TUTTI_IGNORED_OPTION",
-              `${operation} found ${found.centers.length} of ${clusterCount} clusters, because each has only equal rows or fewer than splitRowsMin; reduce clusterCount or splitRowsMin`,
-            );
           return modelOf(blocks.list, found);
         },
       ),

@@ -1,4 +1,5 @@
 import { kinds } from "@tutti/stdx";
+import { checkArguments } from "../../base/call-checks.ts";
 import { checkSeed } from "../../base/check-argument.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { Column } from "../../frame/columns/column.ts";
@@ -77,6 +78,7 @@ const checkNames: OptionChecker<KMeansOptions<string>> = mlOptionChecker<KMeansO
 export function kMeans<const F extends string>(
   options: KMeansOptions<F>,
 ): Estimator<FeaturesAndLabel<F>, KMeansModel<F>> {
+  checkArguments("kMeans", arguments, 1);
   checkNames("kMeans", options);
   const features = checkFeatures("kMeans", options.features);
   const { clusterCount, seed = 0, rounds = 100, tolerance = 1e-6 } = options;

@@ -1,3 +1,5 @@
+import { kinds } from "@tutti/stdx";
+import { checkArguments } from "../../base/call-checks.ts";
 import type { OptionChecker } from "../../base/option-checker.ts";
 import {
   convergenceOf,
@@ -55,8 +57,16 @@ export interface LinearModel<F extends string = string>
 const checkNames: OptionChecker<LinearRegressionOptions<string, string>> = mlOptionChecker<
   LinearRegressionOptions<string, string>
 >(
-  { features: true, label: true, ridge: true, penalty: true, lassoShare: true, isStandardized: true, weight: true },
-  { flags: ["isStandardized"], foreign: foreignPenalties },
+  {
+    features: true,
+    label: true,
+    ridge: true,
+    penalty: true,
+    lassoShare: true,
+    isStandardized: kinds.flag,
+    weight: true,
+  },
+  { foreign: foreignPenalties },
 );
 
 /**
@@ -81,6 +91,7 @@ const checkNames: OptionChecker<LinearRegressionOptions<string, string>> = mlOpt
 export function linearRegression<const F extends string, const L extends string>(
   options: LinearRegressionOptions<F, L>,
 ): Estimator<FeaturesAndLabel<F, L>, LinearModel<F>> {
+  checkArguments("linearRegression", arguments, 1);
   checkNames("linearRegression", options);
   const { label, weight } = options;
   const features = checkFeatures("linearRegression", options.features);

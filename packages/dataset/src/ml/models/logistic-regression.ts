@@ -1,4 +1,5 @@
 import { kinds } from "@tutti/stdx";
+import { checkArguments } from "../../base/call-checks.ts";
 import type { OptionChecker } from "../../base/option-checker.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
 import { col } from "../../frame/functions/core-functions.ts";
@@ -95,15 +96,14 @@ const checkNames: OptionChecker<AnyOptions> = mlOptionChecker<AnyOptions>(
     ridge: true,
     penalty: true,
     lassoShare: true,
-    isStandardized: true,
+    isStandardized: kinds.flag,
     weight: true,
     classWeights: true,
-    isMultinomial: true,
+    isMultinomial: kinds.flag,
     rounds: kinds.count(1),
     tolerance: kinds.number(0, 1),
   },
   {
-    flags: ["isMultinomial", "isStandardized"],
     foreign: { ...foreignPenalties, C: { remedy: "use ridge, which is 1 / C" } },
   },
 );
@@ -117,6 +117,7 @@ const operation = "logisticRegression";
 export function logisticRegression<const F extends string, const L extends string, const M extends boolean = false>(
   options: LogisticRegressionOptions<F, L, M>,
 ): Estimator<FeaturesAndLabel<F, L>, LogisticModel<F, M>> {
+  checkArguments("logisticRegression", arguments, 1);
   const settings = checkNames(operation, options);
   const { label, weight } = settings;
   const features = checkFeatures(operation, options.features);

@@ -1,4 +1,5 @@
 import { kinds } from "@tutti/stdx";
+import { checkArguments } from "../../base/call-checks.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { Column } from "../../frame/columns/column.ts";
 import { shorten } from "../../base/shorten.ts";
@@ -90,6 +91,7 @@ const checkNames: OptionChecker<NaiveBayesOptions<string, string>> = mlOptionChe
 export function naiveBayes<const F extends string, const L extends string>(
   options: NaiveBayesOptions<F, L>,
 ): Estimator<FeaturesAndLabel<F, L>, NaiveBayesModel<F>> {
+  checkArguments("naiveBayes", arguments, 1);
   checkNames("naiveBayes", options);
   const { label, weight, distribution } = options;
   const features = checkFeatures("naiveBayes", options.features);

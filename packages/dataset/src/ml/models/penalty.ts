@@ -1,6 +1,6 @@
-import { warnOnce, type ForeignOption } from "@tutti/stdx";
+import { type ForeignOption } from "@tutti/stdx";
 import { checkFraction } from "../../base/check-argument.ts";
-import { DatasetError } from "../../base/dataset-error.ts";
+import { DatasetError, invalidArgument } from "../../base/dataset-error.ts";
 import { checkRidge } from "../create-model.ts";
 import type { Blocks } from "../data/blocks.ts";
 import { addArrays } from "../kernels/vector-math.ts";
@@ -31,14 +31,12 @@ export interface AnyPenalty extends PenaltyOptions {
 
 const lassoOption: ForeignOption<AnyPenalty> = {
   use: "lassoShare",
-  isHarmful: (value, { penalty }) => Number(value) !== 0 && Number(penalty) > 0,
 };
 
 /** The options of Spark and scikit-learn. To ignore them would fit another model. */
 export const foreignPenalties: Readonly<Record<string, ForeignOption<AnyPenalty>>> = {
   regParam: {
     remedy: "use penalty",
-    isHarmful: (value, { ridge, penalty }) => Number(value) !== 0 && ridge === undefined && typeof penalty !== "number",
   },
   elasticNetParam: lassoOption,
   l1_ratio: lassoOption,
@@ -52,12 +50,10 @@ export function checkPenalty(operation: string, options: AnyPenalty): AnyPenalty
   const { ridge = 0, penalty, lassoShare = 0, isStandardized = true } = options;
   checkRidge(operation, ridge);
   checkFraction(`${operation}: lassoShare`, lassoShare, 1);
-  // scikit-learn's option of this name is a string or null. Programs that pass it have a right model with `ridge`.
-  if (penalty === undefined || ([null, "l2", "none"] as unknown[]).includes(penalty)) {
-    for (const name of ["penalty", "lassoShare", "isStandardized"] as const)
-      if (options[name] !== undefined)
-        warnOnce("TUTTI_IGNORED_OPTION", `${operation}: ignoring ${name}; set penalty to a number for an elastic net`);
-    return { ridge };
+  if (penalty === undefined) {
+    const other = (["lassoShare", "isStandardized"] as const).find((name) => options[name] !== undefined);
+    if (other === undefined) return { ridge };
+    throw invalidArgument(`${operation}: ${other} requires the option penalty, the strength of the elastic net`);
   }
   checkFraction(`${operation}: penalty`, penalty, Infinity);
   if (penalty === 0) return { ridge };

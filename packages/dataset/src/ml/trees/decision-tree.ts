@@ -1,3 +1,4 @@
+import { checkArguments } from "../../base/call-checks.ts";
 import type { OptionChecker } from "../../base/option-checker.ts";
 import type { ClassColumns } from "../data/class-columns.ts";
 import type { Estimator, FeaturesAndLabel, Model } from "../stage.ts";
@@ -35,6 +36,7 @@ const checkClassifier: OptionChecker<ClassifierOptions> = mlOptionChecker<Classi
 export function decisionTreeClassifier<const F extends string, const L extends string>(
   options: TreeOptions<F, L> & ClassWeightOptions,
 ): Estimator<FeaturesAndLabel<F, L>, TreeClassifier<F>> {
+  checkArguments("decisionTreeClassifier", arguments, 1);
   return createTreeEstimator({
     operation: "decisionTreeClassifier",
     kind: "decision-tree-classifier",
@@ -47,6 +49,7 @@ export function decisionTreeClassifier<const F extends string, const L extends s
 export function decisionTreeRegressor<const F extends string, const L extends string>(
   options: TreeOptions<F, L>,
 ): Estimator<FeaturesAndLabel<F, L>, TreeRegressor<F>> {
+  checkArguments("decisionTreeRegressor", arguments, 1);
   return createTreeEstimator({
     operation: "decisionTreeRegressor",
     kind: "decision-tree-regressor",

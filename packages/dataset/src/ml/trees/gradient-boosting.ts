@@ -1,4 +1,5 @@
 import { kinds } from "@tutti/stdx";
+import { checkArguments } from "../../base/call-checks.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { OptionChecker } from "../../base/option-checker.ts";
 import { shorten } from "../../base/shorten.ts";
@@ -89,6 +90,7 @@ const checkClassifier: OptionChecker<AnyOptions> = mlOptionChecker<AnyOptions>({
 export function gradientBoostingClassifier<const F extends string, const L extends string>(
   options: BoostingOptions<F, L> & ClassWeightOptions,
 ): Estimator<FeaturesAndLabel<F, L>, BoostingClassifier<F>> {
+  checkArguments("gradientBoostingClassifier", arguments, 1);
   const operation = "gradientBoostingClassifier";
   return createBoosting(operation, checkClassifier(operation, options), true);
 }
@@ -100,6 +102,7 @@ export function gradientBoostingClassifier<const F extends string, const L exten
 export function gradientBoostingRegressor<const F extends string, const L extends string>(
   options: BoostingOptions<F, L>,
 ): Estimator<FeaturesAndLabel<F, L>, BoostingRegressor<F>> {
+  checkArguments("gradientBoostingRegressor", arguments, 1);
   const operation = "gradientBoostingRegressor";
   return createBoosting(operation, checkRegressor(operation, options), false);
 }

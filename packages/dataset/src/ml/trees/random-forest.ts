@@ -1,4 +1,5 @@
 import { kinds } from "@tutti/stdx";
+import { checkArguments } from "../../base/call-checks.ts";
 import { checkSeed } from "../../base/check-argument.ts";
 import type { OptionChecker } from "../../base/option-checker.ts";
 import type { TreeClassifier, TreeRegressor } from "./decision-tree.ts";
@@ -34,6 +35,7 @@ const checkClassifier: OptionChecker<ClassifierOptions> = mlOptionChecker<Classi
 export function randomForestClassifier<const F extends string, const L extends string>(
   options: ForestOptions<F, L> & ClassWeightOptions,
 ): Estimator<FeaturesAndLabel<F, L>, TreeClassifier<F>> {
+  checkArguments("randomForestClassifier", arguments, 1);
   const operation = "randomForestClassifier";
   const { treeCount = 20, seed = 0 } = checkClassifier(operation, options);
   checkSeed(operation, seed);
@@ -46,6 +48,7 @@ export function randomForestClassifier<const F extends string, const L extends s
 export function randomForestRegressor<const F extends string, const L extends string>(
   options: ForestOptions<F, L>,
 ): Estimator<FeaturesAndLabel<F, L>, TreeRegressor<F>> {
+  checkArguments("randomForestRegressor", arguments, 1);
   const operation = "randomForestRegressor";
   const known = checkNames(operation, options);
   const { treeCount = 20, seed = 0 } = known;

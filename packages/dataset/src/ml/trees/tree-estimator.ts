@@ -71,14 +71,13 @@ export const treeNames: OptionNames<TreeOptions<string, string>> = {
   label: true,
   depthMax: kinds.count(1, 30),
   leafRowsMin: kinds.count(1),
-  binsMax: kinds.lenient(kinds.count(2, 65_536)),
+  binsMax: kinds.count(2, 65_536),
   weight: true,
 };
 
 /** Spark's name. To ignore it would grow trees of another depth. */
 export const maxDepth: ForeignOption<TreeOptions<string, string>> = {
   use: "depthMax",
-  isHarmful: (value) => Number(value) !== defaultDepthMax,
 };
 
 type Fitted = Omit<RegressionTreeData, keyof FeatureData> & { readonly classes?: readonly number[] };

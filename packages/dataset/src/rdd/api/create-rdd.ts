@@ -1,5 +1,5 @@
+import { checkMethods } from "../../base/call-checks.ts";
 import { routeWarnings } from "../../base/warnings/context-warnings.ts";
-import { warnOfSurplusArguments } from "../../base/warnings/surplus-arguments.ts";
 import type { Lineage } from "../planning/lineage.ts";
 import { ActionsHandle } from "./actions-handle.ts";
 import { PairTransformationsHandle } from "./pair-transformations-handle.ts";
@@ -10,7 +10,7 @@ import type { Rdd } from "./rdd.ts";
 /** All names of the interface. A missing method in the classes is a compile error. */
 type Methods = { readonly [K in keyof Rdd<unknown>]: (...args: never[]) => unknown };
 
-warnOfSurplusArguments("rdd", TransformationsHandle.prototype, {
+checkMethods("rdd", TransformationsHandle.prototype, {
   counts: { randomSplit: 2, pipe: 2, persist: 1 },
   hints: {
     coalesce: "to shuffle, use repartition(count)",
@@ -18,11 +18,11 @@ warnOfSurplusArguments("rdd", TransformationsHandle.prototype, {
     sortBy: "use sortBy(key, { ascending, partitionCount })",
   },
 });
-warnOfSurplusArguments("rdd", PairTransformationsHandle.prototype, {
+checkMethods("rdd", PairTransformationsHandle.prototype, {
   counts: { sortByKey: 1, partitionBy: 2, repartitionAndSortWithinPartitions: 2 },
   hints: { sortByKey: "use sortByKey({ ascending, partitionCount })" },
 });
-warnOfSurplusArguments("rdd", ActionsHandle.prototype, { counts: { takeOrdered: 3, top: 3, takeSample: 3 } });
+checkMethods("rdd", ActionsHandle.prototype, { counts: { takeOrdered: 3, top: 3, takeSample: 3 } });
 for (const { prototype } of [RddHandle, TransformationsHandle, PairTransformationsHandle, ActionsHandle])
   routeWarnings(prototype, (rdd) => RddHandle.partsOf(rdd).host.warnings);
 

@@ -1,6 +1,5 @@
-import { kinds, warnOnce } from "@tutti/stdx";
+import { kinds } from "@tutti/stdx";
 import { checkPartitionCount } from "../../base/check-argument.ts";
-import { shorten } from "../../base/shorten.ts";
 import { optionChecker, type OptionChecker } from "../../base/option-checker.ts";
 import type { ActionOptions, Actions, RddCollectOptions } from "./actions.ts";
 import type { PartitionerOptions } from "./pair-transformations.ts";
@@ -15,40 +14,30 @@ export const partitionAliases: Readonly<Record<string, "partitionCount">> = {
 
 export const checkActionOptions: OptionChecker<ActionOptions> = optionChecker({
   signal: true,
-  timeoutMs: kinds.lenient(kinds.duration),
+  timeoutMs: kinds.duration,
 });
 
 export const checkCollectOptions: OptionChecker<RddCollectOptions> = optionChecker<RddCollectOptions>(
-  { rowsMax: true, signal: true, timeoutMs: kinds.lenient(kinds.duration) },
+  { rowsMax: true, signal: kinds.signal, timeoutMs: kinds.duration },
   { bare: "rowsMax" },
 );
 
 export type RddSaveOptions = NonNullable<Parameters<Actions<unknown>["saveAsTextFile"]>[1]>;
 
-const checkSaveNames: OptionChecker<RddSaveOptions> = optionChecker<RddSaveOptions>(
-  { compression: true, signal: true, timeoutMs: kinds.lenient(kinds.duration) },
+export const checkSaveOptions: OptionChecker<RddSaveOptions> = optionChecker<RddSaveOptions>(
+  { compression: kinds.oneOf("none", "gzip", "zstd"), signal: kinds.signal, timeoutMs: kinds.duration },
   { aliases: { codec: "compression", compressionCodecClass: "compression" } },
 );
 
-export function checkSaveOptions(caller: string, given: RddSaveOptions | undefined): RddSaveOptions {
-  const options = checkSaveNames(caller, given);
-  const { compression = "none" } = options;
-  if (["none", "gzip", "zstd"].includes(compression)) return options;
-  const rule = `compression must be one of "none", "gzip", "zstd", got ${shorten(compression)}`;
-  warnOnce("TUTTI_IGNORED_OPTION", `${caller}: ${rule}; the files are not compressed`);
-  return { ...options, compression: "none" };
-}
-
 export const checkSampleOptions: OptionChecker<SampleOptions> = optionChecker<SampleOptions>(
-  { withReplacement: true, seed: true },
-  { bare: (value) => (typeof value === "boolean" ? "withReplacement" : "seed"), flags: ["withReplacement"] },
+  { withReplacement: kinds.flag, seed: true },
+  { bare: (value) => (typeof value === "boolean" ? "withReplacement" : "seed") },
 );
 
 export const checkSortOptions: OptionChecker<SortOptions> = optionChecker<SortOptions>(
-  { ascending: true, partitionCount: true },
+  { ascending: kinds.flag, partitionCount: true },
   {
     bare: (value) => (typeof value === "number" && value > 1 ? "partitionCount" : "ascending"),
-    flags: ["ascending"],
     aliases: partitionAliases,
     foreign: {
       descending: { use: "ascending", remedy: "use ascending: false" },
@@ -58,7 +47,7 @@ export const checkSortOptions: OptionChecker<SortOptions> = optionChecker<SortOp
 );
 
 export const checkPartitionerOptions: OptionChecker<PartitionerOptions> = optionChecker<PartitionerOptions>(
-  { partitioner: true },
+  { partitioner: kinds.callback },
   { bare: "partitioner", aliases: { partitionFunc: "partitioner" } },
 );
 

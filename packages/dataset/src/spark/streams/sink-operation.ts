@@ -24,10 +24,10 @@ import { connectionOptions, encodeRecords } from "./kafka-relations.ts";
 
 export type StartInit = Exclude<MessageInitShape<typeof WriteStreamOperationStartSchema>, { $typeName: string }>;
 
-const checkTableTarget: OptionChecker<TableStreamTarget> = optionChecker<TableStreamTarget>(
-  { table: true, format: true },
-  { isStrict: true },
-);
+const checkTableTarget: OptionChecker<TableStreamTarget> = optionChecker<TableStreamTarget>({
+  table: true,
+  format: true,
+});
 
 interface SinkInput {
   readonly rows: NamedRelation;

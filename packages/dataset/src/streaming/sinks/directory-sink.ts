@@ -17,7 +17,7 @@ import type { Schema } from "../../plan/data-type.ts";
 import { fileLocation } from "../file-location.ts";
 import type { StreamBatch, StreamSink } from "../../frame/streams/stream-sink.ts";
 import { ownOutput, stagingPrefix, type OutputOwner } from "./output-owner.ts";
-import { checkWriteValues, writeOptionValues } from "../../frame/io/frame-writer-handle.ts";
+import { checkWriteValues, writeOptionNames } from "../../frame/io/frame-writer-handle.ts";
 
 /** Queries that append to one directory can choose the same number. */
 const numberAttemptsMax = 100;
@@ -29,9 +29,8 @@ const formats = ["parquet", "csv", "json", "text"];
 
 /** The sink passes all options of `write` on, also those that its type does not list. */
 const checkTarget: OptionChecker<DirectoryTarget & WriteOptions> = optionChecker<DirectoryTarget & WriteOptions>(
-  { directory: true, format: true, partitionBy: true, ...writeOptionValues },
+  { directory: true, format: true, partitionBy: true, ...writeOptionNames },
   {
-    isStrict: true,
     aliases: { sep: "separator", delimiter: "separator" },
     foreign: {
       checkpoint: misplaced("checkpoint"),

@@ -1,3 +1,4 @@
+import { checkArguments } from "../../base/call-checks.ts";
 import type { AnyFrame } from "../../frame/columns/column-types.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
 
@@ -13,6 +14,7 @@ export interface MemorySink<R> {
 
 /** Creates a {@link MemorySink}. */
 export function memorySink<R extends object = Record<string, unknown>>(): MemorySink<R> {
+  checkArguments("memorySink", arguments, 0);
   const rows: R[] = [];
   let lastRows: readonly R[] = [];
   return {

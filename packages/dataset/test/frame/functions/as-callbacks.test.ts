@@ -32,8 +32,8 @@ test("the results keep the types of their elements", async () => {
   expectTypeOf(row?.json?.[0]).toEqualTypeOf<string | undefined>();
 });
 
-test("toJson warns of a column in place of its options, unless it is the index of transform", async () => {
-  const lists = col<readonly object[]>("a");
-  expect(await collectWarnings(() => transform(lists, toJson))).toEqual([]);
-  expect(await collectWarnings(() => toJson(lists, col("b")))).toEqual([expect.stringContaining("toJson ignores")]);
+test("toJson rejects a column in place of its options", () => {
+  expect(() => toJson(col<readonly object[]>("a"), col("b"))).toThrow(
+    "toJson: the options must be an object, got a column",
+  );
 });

@@ -2,7 +2,8 @@ import { hostname } from "node:os";
 import { randomUUID } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
 import type { Link } from "@tutti/link";
-import { checkOptions, linkSignals, warnLate, withValidCallback, type OptionNames } from "@tutti/stdx";
+import { isFromIteration, kinds, linkSignals, warnLate, type OptionNames } from "@tutti/stdx";
+import { checkArguments, checkOptions } from "../../call-checks.ts";
 import { createJobEmitter } from "../../jobs/job-emitter.ts";
 import { CallLoop } from "../../calls/call-loop.ts";
 import { createSubmitter } from "../../calls/create-submitter.ts";
@@ -11,7 +12,7 @@ import { checkJob } from "../../jobs/check-job.ts";
 import type { Executor } from "../../executor/executor.ts";
 import type { CloseOptions } from "../../calls/open-work.ts";
 import type { JobResult, RunOptions } from "../../jobs/job-result.ts";
-import { checkLogger, eventListenerOf } from "../../logger.ts";
+import { eventListenerOf } from "../../logger.ts";
 import { RuntimeError } from "../../runtime-error.ts";
 import { captureJob } from "../wire/captured-job.ts";
 import { installedVersions, packagesField } from "../wire/package-versions.ts";
@@ -30,7 +31,7 @@ import type { NamedJob } from "../wire/driver-messages.ts";
 export const driverOptionNames: OptionNames<ConnectClusterOptions> = {
   slotsMin: true,
   masterWaitMs: true,
-  onEvent: true,
+  onEvent: kinds.callback,
   ...programNames,
   ...sessionNames,
   ...securityNames,
@@ -110,9 +111,10 @@ export interface ClusterDriver extends Executor {
  * ```
  */
 export async function connectCluster(coord: string, options: ConnectClusterOptions = {}): Promise<ClusterDriver> {
+  checkArguments("connectCluster", arguments, 2);
+  if (isFromIteration(arguments)) options = {};
   checkOptions("connectCluster", options, driverOptionNames);
-  checkLogger("connectCluster", options?.logger);
-  options = withValidCallback("connectCluster", options ?? {}, "onEvent");
+  options ??= {};
   await loadCoord();
   const { slotsMin = 1, masterWaitMs = 30_000 } = options;
   const onEvent = eventListenerOf(options);
@@ -211,7 +213,7 @@ export async function connectCluster(coord: string, options: ConnectClusterOptio
   });
   return Object.assign(executor, {
     startDetached: (job: JobGraph, detach: DetachOptions = {}) => {
-      checkOptions<Pick<RunOptions, "signal">>("driver.startDetached", detach, { signal: true });
+      checkOptions<Pick<RunOptions, "signal">>("driver.startDetached", detach, { signal: kinds.signal });
       return startDetached(job, signalOf(detach ?? {})).then((named) => named.job);
     },
     attach: (job: string, run: RunOptions = {}) => {

@@ -1,7 +1,8 @@
 import { randomBytes } from "node:crypto";
 import { hostname } from "node:os";
-import { checkOptions, kinds, type OptionNames, showValue, warnOnce } from "@tutti/stdx";
-import { invalidArgument, RuntimeError } from "../../runtime-error.ts";
+import { kinds, type OptionNames, showValue, warnOnce } from "@tutti/stdx";
+import { checkArguments, checkOptions } from "../../call-checks.ts";
+import { RuntimeError } from "../../runtime-error.ts";
 import { openKubernetesApi, type KubernetesAccess, type KubernetesApi } from "./kubernetes-api.ts";
 import {
   backoffLimitOf,
@@ -56,7 +57,8 @@ interface Stored {
  * ```
  */
 export function kubernetesLauncher(options: KubernetesOptions): Launcher {
-  checkOptions("kubernetesLauncher", options, optionNames, { toError: invalidArgument });
+  checkArguments("kubernetesLauncher", arguments, 1);
+  checkOptions("kubernetesLauncher", options, optionNames);
   const { podTemplate, masterWaitMs = 60_000 } = options ?? {};
   if (typeof podTemplate?.spec?.containers?.[0]?.image !== "string") {
     const what = `podTemplate must be { spec: { containers: [{ image }] } }, got ${showValue(podTemplate)}`;

@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { userInfo } from "node:os";
-import { checkOptions, showValue, type OptionNames } from "@tutti/stdx";
+import { showValue, type OptionNames } from "@tutti/stdx";
+import { checkArguments, checkOptions } from "../../call-checks.ts";
 import { RuntimeError } from "../../runtime-error.ts";
 import { callHadoop, openStagingFiles } from "./hadoop-rest.ts";
 import type { LaunchedWorkers, Launcher, LaunchProblem, LaunchRequest } from "./launcher.ts";
@@ -67,6 +68,7 @@ const defaultClassPath = [
  * ```
  */
 export function yarnLauncher(options: YarnOptions): Launcher {
+  checkArguments("yarnLauncher", arguments, 1);
   checkOptions("yarnLauncher", options, optionNames);
   const { archive, queue, slotCount = 1, memoryBytes = 2 * 2 ** 30, masterWaitMs = 60_000 } = options ?? {};
   const reject = (name: string, what: string, value: unknown): never => {

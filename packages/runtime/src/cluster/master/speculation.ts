@@ -1,4 +1,5 @@
-import { checkOptions, showValue } from "@tutti/stdx";
+import { showValue } from "@tutti/stdx";
+import { checkOptions } from "../../call-checks.ts";
 import type { SpeculationOptions } from "../../core/scheduler.ts";
 import { RuntimeError } from "../../runtime-error.ts";
 

@@ -1,4 +1,5 @@
-import { parseAddress, showValue, warnOnce } from "@tutti/stdx";
+import { parseAddress, showValue } from "@tutti/stdx";
+import { invalidArgument } from "../../runtime-error.ts";
 import type { ClusterAddress } from "./cluster-link.ts";
 
 const addressNames = ["listen", "advertise", "master", "web", "metrics"] as const;
@@ -14,7 +15,7 @@ export function withParsedAddresses<Options extends object>(where: string, optio
     const address = typeof given === "string" ? parseAddress(given) : undefined;
     if (address !== undefined) parsed[name] = address;
     else if (given && typeof (given as Partial<ClusterAddress>).host !== "string")
-      warnOnce("TUTTI_IGNORED_OPTION", `${where}: ${name} must be { host, port }, got ${showValue(given)}`);
+      throw invalidArgument(`${where}: ${name} must be { host, port }, got ${showValue(given)}`);
   }
   return Object.keys(parsed).length === 0 ? options : { ...options, ...parsed };
 }

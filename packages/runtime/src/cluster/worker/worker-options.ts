@@ -1,13 +1,5 @@
-import {
-  checkNumber,
-  checkOptions,
-  isLoopback,
-  kinds,
-  type OptionNames,
-  type OptionRules,
-  warnOnce,
-  withValidCallback,
-} from "@tutti/stdx";
+import { checkNumber, isLoopback, kinds, type OptionNames, type OptionRules, warnOnce } from "@tutti/stdx";
+import { checkOptions } from "../../call-checks.ts";
 import type { Logger } from "../../logger.ts";
 import {
   checkBind,
@@ -31,20 +23,19 @@ export const workerOptionNames: OptionNames<WorkerSettings & CoordOptions & { re
   advertise: true,
   directory: true,
   compression: true,
-  readsNeighborFiles: true,
+  readsNeighborFiles: kinds.flag,
   workBytesMax: true,
   heapBytesMax: true,
   memoryBytesMax: true,
-  allowClosures: true,
-  masterWaitMs: kinds.lenient(kinds.positive),
+  allowClosures: kinds.flag,
+  masterWaitMs: kinds.positive,
   metrics: true,
-  onEvent: true,
-  logger: true,
+  onEvent: kinds.callback,
+  logger: kinds.logger,
   ...sessionNames,
   ...securityNames,
 };
 const optionRules: OptionRules<WorkerSettings> = {
-  toError: invalidArgument,
   foreign: { cores: { use: "slotCount" }, threads: { use: "slotCount" }, maxThreads: { use: "slotCount" } },
 };
 
@@ -135,12 +126,11 @@ export type WorkerOptions = WorkerSettings & WorkerPlace;
 export function checkWorkerOptions(options: WorkerOptions): WorkerOptions {
   checkOptions<WorkerSettings>("startWorker", options, workerOptionNames, {
     ...optionRules,
-    flags: ["allowClosures", "readsNeighborFiles"],
   });
   options = withParsedAddresses("startWorker", options);
   checkBind((options.listen ?? defaultListen).host, options);
   codecOf(options.compression);
-  return withValidCallback("startWorker", options, "onEvent");
+  return options;
 }
 
 type WorkerLimits = Required<Pick<WorkerSettings, "slotCount" | "workBytesMax" | "heapBytesMax" | "memoryBytesMax">>;
@@ -149,7 +139,7 @@ export function limitsOf(options: WorkerSettings): WorkerLimits {
   const slotCount = options.slotCount ?? defaultThreadCount();
   const processBytes = processMemoryBytes();
   const memoryBytesMax = options.memoryBytesMax ?? Math.floor((processBytes * 4) / 5);
-  checkNumber("memoryBytesMax", memoryBytesMax, kinds.lenient(kinds.number(memoryBytesMin)), invalidArgument);
+  checkNumber("memoryBytesMax", memoryBytesMax, kinds.number(memoryBytesMin), invalidArgument);
   // V8 collects garbage later in a larger heap, so a heap above the limit of the process ends tasks that would fit.
   const heapBytesMax =
     options.heapBytesMax ?? Math.min(heapBytesLargest, Math.floor((processBytes * 4) / 5 / slotCount), memoryBytesMax);

@@ -1,3 +1,4 @@
+import { checkArguments } from "../../call-checks.ts";
 import { noNeeds } from "./import-graph.ts";
 import { checkProject, type CheckedProject, type ProjectOptions } from "./project-options.ts";
 import { isWithin, mainFile, pathBelow, projectFileOf } from "./project-paths.ts";
@@ -28,6 +29,7 @@ export interface ProjectListing {
  * ```
  */
 export function listProject(options: ProjectOptions = {}): ProjectListing {
+  checkArguments("listProject", arguments, 1);
   const { base, files, links, omitted } = selectForProgram(checkProject("listProject", options));
   return {
     folder: base,

@@ -3,6 +3,7 @@ import { rm } from "node:fs/promises";
 import path from "node:path";
 import { showValue, warnOnce } from "@tutti/stdx";
 import { create, type WriteEntry } from "tar";
+import { checkArguments } from "../../call-checks.ts";
 import { RuntimeError } from "../../runtime-error.ts";
 import { entriesOf, fileEntry, linkEntry, readContent } from "./archive-entries.ts";
 import { noNeeds } from "./import-graph.ts";
@@ -27,6 +28,7 @@ const runtime = "node_modules/@tutti/runtime";
  * ```
  */
 export async function packProject(file: string, options: ProjectOptions = {}): Promise<void> {
+  checkArguments("packProject", arguments, 2);
   if (typeof file !== "string")
     throw new RuntimeError("invalid-argument", `packProject: file must be a path, got ${showValue(file)}`);
   const selection = selectForProgram(checkProject("packProject", options));

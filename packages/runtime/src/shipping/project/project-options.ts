@@ -1,5 +1,6 @@
 import { statSync } from "node:fs";
-import { checkOptions, showValue, type OptionNames } from "@tutti/stdx";
+import { showValue, type OptionNames } from "@tutti/stdx";
+import { checkOptions } from "../../call-checks.ts";
 import { RuntimeError } from "../../runtime-error.ts";
 import { fileOf, isHomeOrAbove, realPathOf } from "./project-paths.ts";
 

@@ -1,5 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { showValue } from "@tutti/stdx";
+import { checkArguments } from "../../call-checks.ts";
 import { RuntimeError } from "../../runtime-error.ts";
 import { threadValues, type ThreadValues, type ValueSource } from "./thread-values.ts";
 
@@ -19,6 +20,7 @@ import { threadValues, type ThreadValues, type ValueSource } from "./thread-valu
  * ```
  */
 export function perThread<T>(create: () => T | PromiseLike<T>, dispose?: (value: T) => unknown): () => Promise<T> {
+  checkArguments("perThread", arguments, 2);
   for (const [name, fn] of Object.entries(dispose === undefined ? { create } : { create, dispose })) {
     if (typeof fn !== "function")
       throw new RuntimeError("invalid-argument", `perThread: ${name} must be a function, got ${showValue(fn)}`);

@@ -1,8 +1,8 @@
-import { showValue, warnOnce, withLogger, type OptionNames } from "@tutti/stdx";
+import { kinds, showValue, type OptionNames } from "@tutti/stdx";
 import type { ModuleReference } from "../closure/graph/graph.ts";
 import type { Logger } from "../../logger.ts";
 import { namedModuleOf } from "../project/named-module.ts";
-import { RuntimeError } from "../../runtime-error.ts";
+import { invalidArgument, RuntimeError } from "../../runtime-error.ts";
 
 /** The state with which an executor runs functions: in process, on threads and on workers. */
 export interface StateOptions {
@@ -28,7 +28,7 @@ export interface ThreadState {
   readonly env: Variables;
 }
 
-export const stateNames: OptionNames<StateOptions> = { setup: true, env: true, logger: true };
+export const stateNames: OptionNames<StateOptions> = { setup: true, env: true, logger: kinds.logger };
 
 export function threadStateOf({ setup = [], env = {}, logger }: StateOptions): ThreadState {
   // The messages have no values, because those may be secrets.
@@ -38,13 +38,10 @@ export function threadStateOf({ setup = [], env = {}, logger }: StateOptions): T
     if (value !== undefined && typeof value !== "string")
       throw new RuntimeError("invalid-argument", `env.${name} must be a string, got a ${typeof value}`);
     if (!/^(?:TZ|LANG|LC_ALL|NODE_OPTIONS)$/.test(name)) return true;
-    withLogger(logger, () =>
-      warnOnce(
-        "TUTTI_IGNORED_OPTION",
-        `env.${name} has no effect, because it concerns a whole process; set it when you start the driver and the workers`,
-      ),
+    if (value === undefined || value === process.env[name]) return false;
+    throw invalidArgument(
+      `env cannot change ${name}, which concerns a whole process; set it when you start the driver and the workers`,
     );
-    return false;
   });
   return { setup: [setup].flat().map(setupModuleOf), env: Object.fromEntries(variables) };
 }

@@ -1,13 +1,14 @@
 import type { Socket } from "node:net";
 import type { TLSSocket } from "node:tls";
-import { checkOptions, type ForeignOption, showValue } from "@tutti/stdx";
+import { type ForeignOption, showValue } from "@tutti/stdx";
 import { parseAclHost } from "../../broker/acl-checks.ts";
 import type { AclTable } from "../../broker/acl-table.ts";
+import { checkOptions } from "../../call-checks.ts";
 import { principalNamed } from "../../client/acl-options.ts";
-import { invalidOptions } from "../../client/option-checks.ts";
 import { type Acl, type AclOperation, clusterName, coversName, coversOperation } from "../../core/acl.ts";
 import type { Logger } from "../../ports/logger.ts";
 import { errorNumbers } from "../../protocol/error-numbers.ts";
+import { invalidOptions } from "../../topics-error.ts";
 import type { Refusal } from "../request-context.ts";
 import type { ClientLogin } from "../security/client-login.ts";
 import type { ServerAcls } from "../security/security-options.ts";
@@ -38,7 +39,7 @@ export function superUsersOf(acls: ServerAcls | undefined): ReadonlySet<string> 
     throw invalidOptions(
       `acls must be an object such as { superUsers: ["User:admin"] }, got ${showValue(acls)}; create rules with topics.createAcls`,
     );
-  checkOptions("acls", acls, { superUsers: true }, { toError: invalidOptions, isStrict: true });
+  checkOptions("acls", acls, { superUsers: true });
   const names: unknown = acls.superUsers ?? [];
   if (
     !Array.isArray(names) ||

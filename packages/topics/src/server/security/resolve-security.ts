@@ -1,6 +1,7 @@
 import { createSecureContext, createServer, type Server, type TlsOptions } from "node:tls";
-import { checkNumber, checkOptions, createMutex, isError, kinds, showValue, type OptionNames } from "@tutti/stdx";
-import { invalidOptions } from "../../client/option-checks.ts";
+import { checkNumber, createMutex, isError, kinds, showValue, type OptionNames } from "@tutti/stdx";
+import { checkOptions } from "../../call-checks.ts";
+import { invalidOptions } from "../../topics-error.ts";
 import { ClientLogin, type LoginListener, type LoginRules } from "./client-login.ts";
 import type { PendingLimits } from "./pending-connections.ts";
 import { keysOfPassword, parseKeys, type UserKeys } from "./scram-keys.ts";

@@ -1,7 +1,8 @@
 // The salted keys of RFC 5802. The server keeps these instead of passwords, for PLAIN, too.
 import { createHash, createHmac, pbkdf2, randomBytes } from "node:crypto";
 import { promisify } from "node:util";
-import { invalidOptions } from "../../client/option-checks.ts";
+import { checkArguments } from "../../call-checks.ts";
+import { invalidOptions } from "../../topics-error.ts";
 
 export const hashes = { sha256: { byteCount: 32 }, sha512: { byteCount: 64 } } as const;
 
@@ -64,6 +65,7 @@ export async function keysOfPassword(password: string): Promise<UserKeys> {
  * ```
  */
 export async function hashPassword(password: string): Promise<string> {
+  checkArguments("hashPassword", arguments, 1);
   if (typeof password !== "string" || password === "") throw invalidOptions("the password must be a non-empty string");
   const { salt, sha256, sha512 } = await keysOfPassword(password);
   const parts = [salt, sha256.storedKey, sha256.serverKey, sha512.storedKey, sha512.serverKey];

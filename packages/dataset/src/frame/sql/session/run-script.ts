@@ -1,3 +1,4 @@
+import { kinds } from "@tutti/stdx";
 import { runChanging } from "../../../base/queries/run-changing.ts";
 import { throwIfAborted } from "../../../base/aborted.ts";
 import { DatasetError } from "../../../base/dataset-error.ts";
@@ -15,8 +16,16 @@ import { keyOfVariable, settingsOf, type Settings } from "./settings.ts";
 import { StatementBuffer, type ScriptStatement } from "./statement-buffer.ts";
 
 const checkScriptOptions: OptionChecker<SqlScriptOptions> = optionChecker<SqlScriptOptions>(
-  { file: true, variables: true, onStatement: true, onResult: true, signal: true, timeoutMs: true, onProgress: true },
-  { isStrict: true, aliases: { hivevar: "variables" } },
+  {
+    file: true,
+    variables: true,
+    onStatement: kinds.callback,
+    onResult: kinds.callback,
+    signal: kinds.signal,
+    timeoutMs: true,
+    onProgress: kinds.callback,
+  },
+  { aliases: { hivevar: "variables" } },
 );
 
 const rowsMax = 1_000_000;

@@ -1,5 +1,5 @@
-import { warnOnce } from "@tutti/stdx";
-import { DatasetError } from "../../../base/dataset-error.ts";
+import { editDistance } from "@tutti/stdx";
+import { DatasetError, invalidArgument } from "../../../base/dataset-error.ts";
 import { shorten } from "../../../base/shorten.ts";
 import { timeZoneKey } from "../../../plan/parse/commands/parse-session.ts";
 import { sqlLengthMax } from "../../../plan/parse/parser.ts";
@@ -74,7 +74,7 @@ export function checkSetting(key: string, value: string, { isOnSpark }: { readon
     throw new DatasetError("invalid-argument", `the setting ${key} must be a non-negative integer or -1, got ${value}`);
   if (isOnSpark && !Object.hasOwn(languageValues, key)) return;
   if (key === "spark.sql.defaultCatalog" && value !== "spark_catalog")
-    warnOnce("TUTTI_IGNORED_OPTION", `the setting ${key} has no effect in this process; run USE CATALOG ${value}`);
+    throw invalidArgument(`the setting ${key} is not supported in this process; run USE CATALOG ${value}`);
   const legacy = /(Policy|RebaseMode\w+)$/.test(key) ? ["CORRECTED", "EXCEPTION"] : ["false"];
   const values = knownValues.get(key) ?? (/^spark\.sql\.(legacy\.|.*RebaseMode)/.test(key) ? legacy : undefined);
   if (values?.some((one) => isSameName(one, value)) === false)
@@ -82,11 +82,14 @@ export function checkSetting(key: string, value: string, { isOnSpark }: { readon
       "invalid-argument",
       `the setting ${key}=${value} is not supported; it must be ${values.join(" or ")}`,
     );
-  const meant = [...knownValues.keys(), ...Object.keys(limits), timeZoneKey, warehouseKey].find(
-    (one) => one !== key && isSameName(one.replace(/^.*\.(?=\w{9})/, ""), key.replace(/^.*\.(?=\w{9})/, "")),
+  const lastPart = (name: string): string => name.replace(/^.*\.(?=\w{9})/, "").toLowerCase();
+  const obeyed = [...knownValues.keys(), ...Object.keys(limits), timeZoneKey, warehouseKey];
+  if (obeyed.includes(key)) return;
+  const meant = obeyed.find(
+    (one) => lastPart(one) === lastPart(key) || editDistance(one.toLowerCase(), key.toLowerCase()) <= 2,
   );
   if (meant !== undefined && key.startsWith("spark."))
-    warnOnce("TUTTI_IGNORED_OPTION", `the setting ${key} has no effect; did you mean ${meant}?`);
+    throw invalidArgument(`the setting ${key} does not exist; did you mean ${meant}?`);
 }
 
 /** Checks the settings or variables that a program passes. */

@@ -1,3 +1,4 @@
+import { checkArguments } from "../../../call-checks.ts";
 import { RuntimeError } from "../../../runtime-error.ts";
 import type { AnyFunction } from "../../../core/job.ts";
 
@@ -22,6 +23,7 @@ const bindingsOfFunctions = new WeakMap<AnyFunction, Bindings>();
  * ```
  */
 export function withBindings<F extends AnyFunction>(fn: F, bindings: Bindings): F {
+  checkArguments("withBindings", arguments, 2);
   if (typeof fn !== "function") {
     throw new RuntimeError("invalid-argument", `withBindings: fn must be a function, got ${typeof fn}`);
   }

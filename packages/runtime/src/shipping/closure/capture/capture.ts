@@ -1,6 +1,7 @@
 import { dirname } from "node:path";
 import { warnOnce } from "@tutti/stdx";
 import type { CapturedBroadcast } from "../../../broadcast/broadcast.ts";
+import { checkArguments } from "../../../call-checks.ts";
 import { RuntimeError } from "../../../runtime-error.ts";
 import type { AnyFunction } from "../../../core/job.ts";
 import { threadReader } from "./function-reader.ts";
@@ -57,6 +58,7 @@ export interface CapturedClosures {
  * ```
  */
 export function captureClosures(functions: readonly AnyFunction[]): CapturedClosures {
+  checkArguments("captureClosures", arguments, 1);
   return encoded(graphOf(functions));
 }
 

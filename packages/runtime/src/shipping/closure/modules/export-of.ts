@@ -1,6 +1,7 @@
 import { fileURLToPath } from "node:url";
 import { types } from "node:util";
 import { showValue } from "@tutti/stdx";
+import { checkArguments } from "../../../call-checks.ts";
 import type { AnyFunction } from "../../../core/job.ts";
 import { RuntimeError } from "../../../runtime-error.ts";
 import { namedModuleOf } from "../../project/named-module.ts";
@@ -47,6 +48,7 @@ export function exportOf<
   T = (...args: any[]) => any,
   Name extends string = [T] extends [AnyFunction] ? string : keyof T & string,
 >(module: string | URL, name: Name = "default" as Name): ExportedFunction<T, Name> {
+  checkArguments("exportOf", arguments, 2);
   if (typeof module !== "string" && !(module instanceof URL))
     throw new RuntimeError("invalid-argument", `exportOf: module must be a URL or a string, got ${showValue(module)}`);
   if (typeof name !== "string")

@@ -1,4 +1,5 @@
 import { reviveBroadcast, type Broadcast, type BroadcastShipment } from "../../../broadcast/broadcast.ts";
+import { checkArguments } from "../../../call-checks.ts";
 import type { AnyFunction } from "../../../core/job.ts";
 import { importModules } from "../modules/import-modules.ts";
 import { GraphReader } from "./build.ts";
@@ -26,6 +27,7 @@ export async function reviveClosures(
   bytes: Uint8Array,
   shipments: readonly BroadcastShipment[] = [],
 ): Promise<readonly AnyFunction[]> {
+  checkArguments("reviveClosures", arguments, 2);
   return await reviveWith(bytes, { broadcasts: new Map(shipments.map((one) => [one.id, reviveBroadcast(one)])) });
 }
 
