@@ -2,7 +2,8 @@ import type { EngineConnection } from "./engine-connection.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { suggest } from "../../plan/nearest-names.ts";
 import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
-import { parseSql, placeholdersOf, tableFunctionName, type SyntaxNode } from "./sql-syntax.ts";
+import { functionNameOf, parseSql, placeholdersOf, tableFunctionName, type SyntaxNode } from "./sql-syntax.ts";
+import { unboundTables } from "./unbound-tables.ts";
 
 /** Table functions that read only their arguments. */
 const harmless: ReadonlySet<string> = new Set([
@@ -13,6 +14,9 @@ const harmless: ReadonlySet<string> = new Set([
   "json_each",
   "json_tree",
 ]);
+
+/** Scalar functions that bind the SQL in their argument, which opens its files. */
+const binders: ReadonlySet<string> = new Set(["json_serialize_plan"]);
 
 interface CheckOptions {
   readonly connection: EngineConnection;
@@ -37,12 +41,7 @@ export async function checkSqlText(
       "the SQL text must be a read-only query, but its WITH clause modifies data",
     );
   if (readsFiles) return;
-  const known = new Set(
-    [...placeholders, ...views.map(({ name }) => name), ...nodes.flatMap(cteNamesOf)].map((name) => name.toLowerCase()),
-  );
-  const table = ofType(/^BASE_TABLE$/)
-    .map((node) => String(node["table_name"]))
-    .find((name) => !known.has(name.toLowerCase()));
+  const [table] = unboundTables(nodes[0] ?? {}, [...placeholders, ...views.map(({ name }) => name)]);
   if (table !== undefined) {
     const names = views.map(({ name }) => name);
     const near = names.length === 0 ? "" : ` (${suggest(table, names)})`;
@@ -51,19 +50,14 @@ export async function checkSqlText(
       `the SQL text reads ${JSON.stringify(table)}, which is not a view${near}; insert frames with \${frame}`,
     );
   }
-  const reader = ofType(/^TABLE_FUNCTION$/)
-    .map(tableFunctionName)
-    .find((name) => !harmless.has(name));
+  const reader =
+    ofType(/^TABLE_FUNCTION$/)
+      .map(tableFunctionName)
+      .find((name) => !harmless.has(name)) ?? nodes.map(functionNameOf).find((name) => binders.has(name));
   if (reader !== undefined) {
     throw new DatasetError(
       "invalid-argument",
       `the SQL text calls ${reader}(), which can read files; insert a frame of tutti.read instead, or create the context with sqlReadsFiles`,
     );
   }
-}
-
-function cteNamesOf({ cte_map: ctes }: SyntaxNode): readonly string[] {
-  return ((ctes as { readonly map?: readonly { readonly key: string }[] } | undefined)?.map ?? []).map(
-    ({ key }) => key,
-  );
 }
