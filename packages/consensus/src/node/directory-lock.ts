@@ -1,5 +1,5 @@
 import { pause } from "@tutti/stdx";
-import { makeDirectoryDurably } from "@tutti/stdx/files";
+import { makePrivateDirectory } from "@tutti/stdx/files";
 import { ConsensusError } from "../consensus-error.ts";
 import type { DiskLock } from "../ports/disk.ts";
 import { findRivals, type Rival } from "./find-rivals.ts";
@@ -21,7 +21,7 @@ const pollMs = 20;
  * 3. If several processes start at the same time, the smallest id wins.
  */
 export async function lockDirectory(directory: string): Promise<DiskLock> {
-  await makeDirectoryDurably(directory);
+  await makePrivateDirectory(directory);
   const claim = await makeClaim(directory);
   try {
     for (let waitedMs = 0; ; waitedMs += pollMs) {

@@ -1,7 +1,7 @@
 import { constants, fdatasync, write } from "node:fs";
 import { open, readFile, readdir } from "node:fs/promises";
 import { join } from "node:path";
-import { makeDirectoryDurably, removeWithRetry, renameWithRetry, syncDirectory } from "@tutti/stdx/files";
+import { makePrivateDirectory, removeWithRetry, renameWithRetry, syncDirectory } from "@tutti/stdx/files";
 import { createMutex, isError } from "@tutti/stdx";
 import { checkArguments } from "../call-checks.ts";
 import type { Disk, DiskFile, DiskReader } from "../ports/disk.ts";
@@ -104,7 +104,7 @@ export function createFileDisk(directory: string): Disk {
   return {
     list: async () => {
       await freeing.settled();
-      await makeDirectoryDurably(directory);
+      await makePrivateDirectory(directory);
       return (await readdir(directory)).filter((name) => !isClaimName(name));
     },
     read: async (name) => {

@@ -86,7 +86,7 @@ function objectionTo(own: StorageFacts, voters: readonly number[], others: reado
 
 /** Copies the files of a folder durably into a new folder inside it, which is on the same volume. */
 async function keepCopy(folder: string, copy: string): Promise<void> {
-  await mkdir(copy);
+  await mkdir(copy, { mode: 0o700 });
   const disk = createFileDisk(copy);
   for (const entry of await readdir(folder, { withFileTypes: true })) {
     if (!entry.isFile() || /^owner-|\.tmp$/.test(entry.name)) continue;

@@ -32,9 +32,18 @@ async function tlsOf(args: CommandArguments): Promise<ClientTls | undefined> {
   return { ...(ca && { ca }), ...(cert && { cert }), ...(key && { key }) };
 }
 
+/** Returns the login in `TUTTI_COORD_AUTH` in the form of `--auth`. undefined: the variable is empty or not set. */
+export function authOfEnvironment(): string | undefined {
+  const login = process.env["TUTTI_COORD_AUTH"]?.trim() ?? "";
+  if (login === "") return undefined;
+  if (!login.includes(":")) throw new CoordError("invalid-options", "TUTTI_COORD_AUTH must be user:password");
+  return `digest:${login}`;
+}
+
 export async function connectOptionsOf(args: CommandArguments): Promise<ConnectOptions> {
   const tls = await tlsOf(args);
-  const auth = args.texts("auth").map((text) => {
+  const logins = args.texts("auth").length > 0 ? args.texts("auth") : [authOfEnvironment() ?? []].flat();
+  const auth = logins.map((text) => {
     const colon = text.indexOf(":");
     if (colon < 1)
       throw new CoordError("invalid-options", "--auth must be scheme:credential, such as digest:user:password");

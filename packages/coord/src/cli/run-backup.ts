@@ -3,7 +3,7 @@ import { get as getHttp, type IncomingMessage } from "node:http";
 import { get as getHttps } from "node:https";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { makeDirectoryDurably, renameWithRetry, syncDirectory } from "@tutti/stdx/files";
+import { makePrivateDirectory, renameWithRetry, syncDirectory } from "@tutti/stdx/files";
 import { CoordError } from "../coord-error.ts";
 import {
   decodeApacheSnapshot,
@@ -15,11 +15,13 @@ import type { SnapshotState } from "../core/snapshot.ts";
 import { findLaterFile } from "../server/state/import-data.ts";
 import { describeState } from "./describe-state.ts";
 import { exitCodes } from "./exit-codes.ts";
+import { authOfEnvironment } from "./connection-flags.ts";
 
 const backupHelp = `usage: tutti-coord backup DIRECTORY --admin http://host:port --auth digest:super:password [--allow-stale] [--timeout-ms MS]
 
 Writes all nodes and sessions of a running server into DIRECTORY. Use DIRECTORY as the SOURCE of \`import\`, or as the
-data directory of Apache ZooKeeper. The server needs admin.serverPort and a superuser.
+data directory of Apache ZooKeeper. The server needs admin.serverPort and a superuser. All users of a machine can read
+arguments, so prefer the variable TUTTI_COORD_AUTH=super:password to --auth.
 
 The backup has every write that was acknowledged before the command, and is verified before it gets its name.
 --allow-stale accepts the data of a server that has lost its leader. --timeout-ms limits its silence, default 60000.
@@ -108,7 +110,8 @@ async function fetchState(server: AdminServer, allowsStale: boolean): Promise<Sn
 /** Writes a backup and reads it back, so that a file with the final name is complete. Returns its path. */
 async function store(directory: string, state: SnapshotState): Promise<string> {
   const folder = join(directory, "version-2");
-  await makeDirectoryDurably(folder);
+  await makePrivateDirectory(directory);
+  await makePrivateDirectory(folder);
   const later = await findLaterFile(directory, state.lastZxid);
   if (later !== undefined)
     throw new CoordError(
@@ -141,7 +144,7 @@ export async function runBackup(given: readonly string[], print: (text: string) 
     allowPositionals: true,
   });
   const [directory] = positionals;
-  const { admin, auth, "timeout-ms": timeout } = values;
+  const { admin, auth = authOfEnvironment(), "timeout-ms": timeout } = values;
   if (values.help === true || directory === undefined || admin === undefined || auth === undefined) {
     print(backupHelp);
     return values.help === true ? exitCodes.ok : exitCodes.usage;

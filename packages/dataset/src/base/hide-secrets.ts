@@ -6,6 +6,11 @@ export function hideSecrets(text: string): string {
   return hideCredentials(withSpoolNames(text));
 }
 
+/** Returns the result of `inputFileName()` for a file: an address without its password and signature, or the path. */
+export function shownFileName(name: string): string {
+  return name.includes("://") ? hideCredentials(name) : name;
+}
+
 /**
  * Returns an error of the engine or the network as a cause that logs may show. It is a copy if the error quotes a
  * secret.

@@ -9,6 +9,8 @@ import { cleanUp } from "./publish/clean-up.ts";
 import { isDenied } from "./buckets/store-failure.ts";
 import type { SaveMode } from "./save-mode.ts";
 import { copyFile } from "./copy-file.ts";
+import { copyMode } from "./file-modes.ts";
+import { localFiles } from "./local-files.ts";
 
 /**
  * Writes a single file whole or not at all. `write` writes it into a pending directory, and returns its name there and
@@ -49,6 +51,7 @@ export async function writeFile(
   try {
     const [name, rowCount] = await write(nameOf(pending.directory));
     const from = joinPath(pending.directory, name);
+    if (files === localFiles) await copyMode(target, [from]);
     await files.sync?.([from]);
     await publishByRename(locate(output).files, { from, to: target, replaces: mode === "overwrite" }, scope);
     return rowCount;

@@ -1,7 +1,7 @@
 import type { ClientHttp2Stream, Http2Session } from "node:http2";
 import { Http2SessionManager, createGrpcTransport } from "@connectrpc/connect-node";
 import { createClient, type Client, type Interceptor } from "@connectrpc/connect";
-import { formatAddress } from "@tutti/stdx";
+import { formatAddress, isLoopback } from "@tutti/stdx";
 import { untilAborted } from "../base/aborted.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import type { SparkConnectService } from "./wire/base_pb.js";
@@ -68,6 +68,11 @@ export function openChannel(
   const addHeaders: Interceptor = (next) => async (request) => {
     const own = typeof headers === "function" ? await askFor("headers", headers, request.signal) : headers;
     checkHeaders(own);
+    if (!isSecure && !isLoopback(host) && hasAuthorization(own))
+      throw new DatasetError(
+        "not-authorized",
+        `an authorization header for ${host} requires TLS; add ;use_ssl=true to the address`,
+      );
     for (const [name, value] of Object.entries({ ...ofAddress, ...own })) request.header.set(name, value);
     const text = typeof token === "function" ? await askFor("token", token, request.signal) : token;
     // Spark compares the word with this spelling.
@@ -87,6 +92,11 @@ export function openChannel(
     renewsCredentials: typeof token === "function" || typeof headers === "function",
     close: () => sessionManager.abort(),
   };
+}
+
+/** True if the headers have credentials of the standard kind. False for a function, whose result is not known yet. */
+export function hasAuthorization(headers: SparkHeaders): boolean {
+  return Object.keys(headers).some((name) => /^(?:proxy-)?authorization$/i.test(name));
 }
 
 async function askFor<T>(name: string, renew: () => T | Promise<T>, signal: AbortSignal): Promise<T> {

@@ -16,7 +16,7 @@ import type { DataFrame } from "../frame/data-frame.ts";
 import { checkConventions } from "../frame/session/create-frame-source.ts";
 import type { SqlDialect } from "../frame/session/frame-host.ts";
 import { timeZoneKey } from "../plan/parse/commands/parse-session.ts";
-import { openChannel, type SparkHeaders, type SparkTls, type SparkToken } from "./channel.ts";
+import { hasAuthorization, openChannel, type SparkHeaders, type SparkTls, type SparkToken } from "./channel.ts";
 import { clusterFunction, type ClusterFunctions } from "./cluster-function.ts";
 import { parseConnectionString, type SparkAddress } from "./connection-string.ts";
 import { clusterLocator } from "./javascript/cluster-files.ts";
@@ -42,8 +42,8 @@ export interface SparkOptions extends JavaScriptOptions, Pick<ContextOptions, "l
    */
   readonly token?: SparkToken;
   /**
-   * Further headers, or a function that returns them for each request, such as an expiring `x-aws-proxy-auth`. They do
-   * not turn on TLS.
+   * Further headers, or a function that returns them for each request, such as an expiring `x-aws-proxy-auth`. An
+   * `authorization` header needs TLS, like `token`. Other headers do not turn it on.
    */
   readonly headers?: SparkHeaders;
   /** Certificates, if those of Node.js are not enough. Sets `use_ssl=true`. */
@@ -188,7 +188,8 @@ function openSession(
   { token: given, headers, tls, reconnectMs = 60_000 }: SparkOptions,
 ): SparkSession {
   const token = given ?? parsed.token ?? env["SPARK_CONNECT_AUTHENTICATE_TOKEN"];
-  const isSecure = parsed.isSecure || tls !== undefined || (token !== undefined && !isLoopback(parsed.host));
+  const hasLogin = token !== undefined || [parsed.headers, headers ?? {}].some(hasAuthorization);
+  const isSecure = parsed.isSecure || tls !== undefined || (hasLogin && !isLoopback(parsed.host));
   return createSession({
     channel: openChannel({ ...parsed, isSecure }, { token, headers, tls }),
     // The user is part of a session's key, and clients with different logins may share a session.

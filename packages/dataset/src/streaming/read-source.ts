@@ -15,6 +15,7 @@ import type { BatchPlans } from "./batch-plans.ts";
 import { firstColumns, withColumns } from "./state/plan-parts.ts";
 import type { StreamLeaf } from "./stream-leaves.ts";
 import type { SourceBatch } from "../frame/streams/stream-source.ts";
+import { shownFileName } from "../base/hide-secrets.ts";
 
 /** A stream of the query. Its position in the list of sources is that of its offset. */
 export interface QuerySource extends StreamLeaf {
@@ -98,7 +99,7 @@ async function withFileName(
   const name: Resolved =
     fileName === undefined
       ? callWith("input_file_name", [])
-      : { kind: "literal", value: fileName, type: stringType, nullable: false };
+      : { kind: "literal", value: shownFileName(fileName), type: stringType, nullable: false };
   const schema = [...rows.schema, { name: fileNameColumn, type: stringType, nullable: false }];
   return firstColumns(await plans.keep(nameFiles({ ...withColumns(rows, [name]), schema })), rows.schema);
 }

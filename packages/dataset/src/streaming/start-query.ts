@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { warnOnce, withWarningSink } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
-import { entryName } from "../files/location.ts";
+import { entryName, locate } from "../files/location.ts";
 import { streamLabel } from "../frame/session/active-streams.ts";
 import type { FrameSession } from "../frame/session/frame-session.ts";
 import type { TableStreamTarget } from "../frame/streams/stream-target.ts";
@@ -27,6 +27,7 @@ import { analyzeStream, walkStream, type StreamPlan } from "./stream-plan.ts";
 import type { StreamOptions, StreamQuery } from "../frame/streams/stream-query.ts";
 import type { OutputMode, StreamSink } from "../frame/streams/stream-sink.ts";
 import path from "node:path";
+import { createPrivately } from "../files/file-modes.ts";
 
 /** Parts of a query that tests replace. */
 export interface TestHooks extends Partial<StateLimits> {
@@ -188,6 +189,7 @@ async function openCheckpoint(
       `a checkpoint requires replayable sources, but ${unreplayable.name} cannot be replayed`,
     );
   }
+  await createPrivately(locate(checkpoint));
   const lease = await takeLease(checkpoint, () => isOpen(session));
   try {
     const log = await openBatchLog(checkpoint, { id: randomUUID(), sources: sources.map(({ name }) => name) }, lease);

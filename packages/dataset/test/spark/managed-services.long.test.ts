@@ -137,3 +137,19 @@ test("a write to a table rejects a column name in which Spark would replace a va
   const frame = spark.createDataFrame([{ price: 1, "price${unit}": 2 }]);
   await expect(frame.write.to(sink)).rejects.toThrow("Spark would replace ${unit} in a name");
 });
+
+test("an authorization header is not sent in the clear to an address other than loopback", async () => {
+  let requestCount = 0;
+  const server = createServer((_, response) => void ((requestCount += 1), response.writeHead(401).end()));
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void server.close());
+  // This address reaches the own machine, but does not count as loopback.
+  const address = `sc://0.0.0.0:${(server.address() as AddressInfo).port}`;
+  const headers = { Authorization: "Bearer private" };
+  await expect(connectSpark(address, { headers, reconnectMs: 0 })).rejects.toThrow("connection-lost");
+  await expect(connectSpark(`${address}/;authorization=private`, { reconnectMs: 0 })).rejects.toThrow(
+    "connection-lost",
+  );
+  await expect(connectSpark(address, { headers: () => headers, reconnectMs: 0 })).rejects.toThrow("requires TLS");
+  expect(requestCount).toBe(0);
+});

@@ -1,6 +1,6 @@
 // Operations on local files. They need Node.js.
 export { BlockingBudget } from "./blocking-budget.ts";
 export { randomHex, randomUuid } from "./random-hex.ts";
-export { makeDirectoryDurably, syncDirectory, syncDirectorySync } from "./sync-directory.ts";
+export { makeDirectoryDurably, makePrivateDirectory, syncDirectory, syncDirectorySync } from "./sync-directory.ts";
 export { syncFile } from "./sync-file.ts";
 export { removeWithRetry, renameWithRetry } from "./retry-while-busy.ts";

@@ -45,3 +45,12 @@ export async function makeDirectoryDurably(directory: string, mode = 0o777): Pro
     if (child === dirname(child)) return;
   }
 }
+
+/**
+ * Like `makeDirectoryDurably`, but only this user can enter the directory. Its parents follow the umask, and a directory
+ * that exists keeps its mode.
+ */
+export async function makePrivateDirectory(directory: string): Promise<void> {
+  await makeDirectoryDurably(dirname(resolve(directory)));
+  await makeDirectoryDurably(directory, 0o700);
+}

@@ -1,7 +1,13 @@
 import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { ConsensusError, createFileDisk } from "@tutti/consensus";
-import { makeDirectoryDurably, removeWithRetry, renameWithRetry, syncDirectory } from "@tutti/stdx/files";
+import {
+  makeDirectoryDurably,
+  makePrivateDirectory,
+  removeWithRetry,
+  renameWithRetry,
+  syncDirectory,
+} from "@tutti/stdx/files";
 import { isError } from "@tutti/stdx";
 import type { LogDirectory, LogStore } from "../ports/log-files.ts";
 import { TopicsError } from "../topics-error.ts";
@@ -46,7 +52,7 @@ export async function openFileStore(
   let lock;
   let space: DiskSpace;
   try {
-    await makeDirectoryDurably(directory);
+    await makePrivateDirectory(directory);
     space = new DiskSpace(directory, options);
     lock = await space.guard(async () => createFileDisk(directory).lock?.());
   } catch (thrown) {

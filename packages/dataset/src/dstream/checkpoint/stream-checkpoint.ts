@@ -21,6 +21,7 @@ import { checkProgram, describeProgram, type Program } from "./describe-program.
 import { checkFunctions, digestsOf } from "./function-digests.ts";
 import { missingFile, readRecord, RecordLog, recordText } from "./record-log.ts";
 import { StoredMemories, type StoredMemory } from "./stored-memories.ts";
+import { createPrivately } from "../../files/file-modes.ts";
 
 interface Metadata extends Program {
   readonly id: string;
@@ -75,6 +76,7 @@ export class StreamCheckpoint {
   static async open(directory: string, graph: StreamGraph, isAlive: () => boolean): Promise<StreamCheckpoint> {
     const program = describeProgram(graph, directory);
     const name = entryName(directory, "metadata");
+    await createPrivately(locate(directory));
     if (await isNew(directory)) await createDurably(name, recordText({ id: randomUUID(), ...program }));
     const stored = (await readRecord(name)) as Metadata;
     checkProgram(directory, stored, program);

@@ -19,6 +19,8 @@ export interface ConnectionParts {
   readonly scope: QueryScope;
   /** Takes the connection instead of closing it, if it has only run queries to their end, and so is as good as new. */
   readonly recycle: () => void;
+  /** Called when no statement of the connection can run any more. */
+  readonly onClosed: () => void;
 }
 
 export interface OpenOptions {
@@ -175,6 +177,7 @@ export class EngineConnection {
     if (this.#result !== undefined) await this.#enter(() => this.#closeResult()).catch(() => undefined);
     this.loans.takeBack();
     runNativeSync(this.#isAsNew ? this.#parts.recycle : () => this.#native.closeSync());
+    this.#parts.onClosed();
   }
 
   /**

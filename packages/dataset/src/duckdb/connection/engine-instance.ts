@@ -5,7 +5,7 @@ import { DuckDBInstance, type DuckDBConnection } from "@duckdb/node-api";
 import { nativeMemoryBytes, runNative, runNativeSync } from "@tutti/runtime";
 import { contextClosed } from "../../base/aborted.ts";
 import { QueryScope } from "../../base/queries/query-scope.ts";
-import { reserveDirectory, sweepOnce, type ReservedDirectory } from "../../files/fragment-directory.ts";
+import { sweepOnce } from "../../files/fragment-directory.ts";
 import { localFiles } from "../../files/local-files.ts";
 import { sqlText } from "../../plan/functions/sql-type.ts";
 import { dialectSettings } from "../dialect/stable-dialect.ts";
@@ -17,6 +17,7 @@ import { JsRegistry } from "./js-registry.ts";
 import { MacroCatalog } from "./macro-catalog.ts";
 import { PreparedQueries } from "./prepared-queries.ts";
 import { wrongOptimizers } from "./wrong-optimizers.ts";
+import { SpillDirectory } from "./spill-directory.ts";
 
 export interface ConnectOptions extends Partial<TaskOptions> {
   /** Aborting its signal ends the statement in flight, and rejects later ones. */
@@ -43,7 +44,7 @@ const idleMax = 8;
  */
 class EngineInstance {
   readonly #limits: EngineLimits;
-  readonly #directory: ReservedDirectory;
+  readonly #directory: SpillDirectory;
   /** Connections that no query has changed, the latest last. Opening one takes a round trip to the thread pool. */
   readonly #idle: IdleConnection[] = [];
   #opening: Promise<OpenedInstance> | undefined;
@@ -51,7 +52,7 @@ class EngineInstance {
 
   constructor(limits: EngineLimits) {
     this.#limits = limits;
-    this.#directory = reserveDirectory(limits.spillDirectory);
+    this.#directory = new SpillDirectory(limits.spillDirectory);
   }
 
   async connect({ timeZone = "UTC", scope = QueryScope.root() }: ConnectOptions): Promise<EngineConnection> {
@@ -65,7 +66,8 @@ class EngineInstance {
       this.#idle.push({ timeZone, native, prepared });
       if (this.#isClosed || this.#idle.length > idleMax) this.#idle.shift()?.native.closeSync();
     };
-    return new EngineConnection(native, { loans: registry.openLoans(), macros, prepared, scope, recycle });
+    const onClosed = this.#directory.use();
+    return new EngineConnection(native, { loans: registry.openLoans(), macros, prepared, scope, recycle, onClosed });
   }
 
   async close(): Promise<void> {
@@ -84,8 +86,7 @@ class EngineInstance {
     keepByteOrderMarks();
     const parent = path.dirname(this.#directory.path);
     await sweepOnce(parent);
-    // The engine creates only the last part of the path. It reports a directory that it cannot use when a query has to
-    // spill.
+    // The engine reports a directory that it cannot use when a query has to spill.
     await localFiles.makeDirectory(parent).catch(() => undefined);
     const database = await DuckDBInstance.create(":memory:", {
       ...settingsOf(this.#limits),

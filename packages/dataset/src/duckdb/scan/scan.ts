@@ -1,7 +1,7 @@
 import { warnOnce } from "@tutti/stdx";
 import { ContextWarnings } from "../../base/warnings/context-warnings.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
-import { hideSecrets } from "../../base/hide-secrets.ts";
+import { hideSecrets, shownFileName } from "../../base/hide-secrets.ts";
 import { versionKey } from "../../files/file-version.ts";
 import { below, findFiles, type FoundFile } from "../../files/find-files.ts";
 import { plainName } from "../../files/location.ts";
@@ -200,7 +200,9 @@ export function scanSql(
   // The engine knows the names of Parquet files. Other formats may have several relations, and copies have other names.
   if (scan.format === "parquet" && !found.isCopied)
     return selectFrom(found.relationOf(files), { ...parts, fileName: "filename" });
-  return unionAll(files.map((file) => selectFrom(found.relationOf([file]), { ...parts, fileName: sqlText(file) })));
+  return unionAll(
+    files.map((file) => selectFrom(found.relationOf([file]), { ...parts, fileName: sqlText(shownFileName(file)) })),
+  );
 }
 
 interface ScanParts {

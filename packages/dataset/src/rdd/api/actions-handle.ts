@@ -28,6 +28,8 @@ import { addToMoments, mergeMoments, noMoments, statisticsOf, type Moments, type
 import type { WrittenPart } from "./written-part.ts";
 import type { OutputPart } from "../../files/commits/output-committer.ts";
 import { packZero, zeroMaker } from "../zero-value.ts";
+import { hideSecrets } from "../../base/hide-secrets.ts";
+import { makePrivate } from "../../files/file-modes.ts";
 
 type Call = (...args: unknown[]) => unknown;
 type FileSink = Extract<ActionSink, { kind: "file" }>;
@@ -44,6 +46,8 @@ interface Aggregation {
 interface SaveHooks {
   readonly nameOf?: (index: number) => string;
   readonly beforeCommit?: () => void;
+  /** True if other users of the machine must not read the files. */
+  readonly isPrivate?: boolean;
   /** A hidden file that is committed together with the parts. */
   readonly marker?: { readonly name: string; readonly content: string };
 }
@@ -360,7 +364,8 @@ export class ActionsHandle extends PairTransformationsHandle {
   }
 
   async checkpoint(directory: string, options?: ActionOptions): Promise<this> {
-    await this.saveAsObjectFile(directory, checkActionOptions("checkpoint", options));
+    const sink = { kind: "file", as: "objects", directory } as const;
+    await this.#save("saveAsObjectFile", sink, checkActionOptions("checkpoint", options), { isPrivate: true });
     return this.derive({ kind: "objects", path: directory });
   }
 
@@ -381,7 +386,7 @@ export class ActionsHandle extends PairTransformationsHandle {
     const stages = this.skipShuffles(graph.stages, aligned).map(
       ({ id, name, partitionCount }) => `stage ${id} (${partitionCount} tasks): ${name}`,
     );
-    return [drawLineage(this.lineage), "", ...stages].join("\n");
+    return hideSecrets([drawLineage(this.lineage), "", ...stages].join("\n"));
   }
 
   async #saveLines(name: string, directory: string, given: RddSaveOptions | undefined): Promise<SavedFiles> {
@@ -405,7 +410,7 @@ export class ActionsHandle extends PairTransformationsHandle {
     name: string,
     sink: FileSink,
     options: ActionOptions | undefined,
-    { nameOf = partName, beforeCommit, marker }: SaveHooks = {},
+    { nameOf = partName, beforeCommit, marker, isPrivate = false }: SaveHooks = {},
   ): Promise<SavedFiles> {
     const { directory } = sink;
     const { isDetached = false, earlierResult } = this.host.executor();
@@ -430,6 +435,7 @@ export class ActionsHandle extends PairTransformationsHandle {
       const { signal } = scope;
       const output = withLocator(this.host.locator, () => locate(directory, options?.signal));
       const write = async (pending: string): ReturnType<typeof run> => {
+        if (isPrivate) await makePrivate({ files: output.files, path: pending });
         const made = await run(pending, scope);
         if (marker === undefined) return made;
         const attempt = attemptName({ partition: made.parts.length, attempt: 0 });

@@ -3,6 +3,9 @@ import { resolve } from "node:path";
 
 const newline = 0x0a;
 
+/** Lines have the names and errors of jobs, so a new file is private. */
+const fileMode = 0o600;
+
 /** A file to which lines are appended. Its methods throw the errors of the file system. */
 export class LineFile {
   readonly #path: string;
@@ -12,7 +15,7 @@ export class LineFile {
 
   constructor(path: string) {
     this.#path = resolve(path);
-    this.#file = openSync(path, "a");
+    this.#file = openSync(path, "a", fileMode);
   }
 
   /** Creates the file again if it was deleted or rotated. */
@@ -44,7 +47,7 @@ export class LineFile {
 
   #reopen(): void {
     const earlier = this.#file;
-    this.#file = openSync(this.#path, "a");
+    this.#file = openSync(this.#path, "a", fileMode);
     this.#mayBeTorn = true;
     closeSync(earlier);
   }

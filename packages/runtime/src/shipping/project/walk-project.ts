@@ -15,7 +15,7 @@ import {
 } from "./project-paths.ts";
 
 /**
- * Why a file is not sent: it looks like a secret, Git ignores it, `exclude` names it, it is beyond the limits, it is a
+ * Why a file is not sent: it looks like a secret or fewer users can read it than `package.json`, Git ignores it, `exclude` names it, it is beyond the limits, it is a
  * link to something that is not sent, it cannot be read, or the project has no root.
  */
 export type OmissionReason = "secret" | "ignored" | "excluded" | "too-large" | "link" | "unreadable" | "no-root";
@@ -91,8 +91,10 @@ export function walkProject(
       ? "secret"
       : undefined;
   };
+  const usualReaders = readersOf(path.join(root, "package.json")) ?? readersOf(root) ?? 0;
+  const hasFewerReaders = (file: string): boolean => (usualReaders & ~(readersOf(file) ?? usualReaders)) !== 0;
   const outer = rulesAbove(root);
-  const open = [{ folder: root, above: outer, isIgnored: ignores(outer, root, "/") }];
+  const open = [{ folder: root, above: outer, isIgnored: ignores(outer, root, "/"), isPrivate: false }];
   let entryCount = 0;
   for (const { folder, above, ...parent } of open) {
     const rules = rulesWithin(folder, above);
@@ -105,12 +107,15 @@ export function walkProject(
       const name = pathBelow(root, file) + slash;
       const isIgnored = parent.isIgnored || ignores(rules, file, slash);
       const isBeyond = !isIgnored && (entryCount += 1) > entriesMax && !included.ignores(name);
-      const reason = reasonFor(entry, name, isIgnored) ?? (isBeyond ? "too-large" : undefined);
+      const isPrivate = parent.isPrivate || (!isIgnored && !isBeyond && hasFewerReaders(file));
+      const reason =
+        reasonFor(entry, name, isIgnored) ??
+        (isPrivate && !included.ignores(name) ? "secret" : isBeyond ? "too-large" : undefined);
       if (
         entry.isDirectory() &&
         (reason === undefined || moduleFolders.has(file) || (reason !== "excluded" && mayMatchBelow(include, name)))
       ) {
-        open.push({ folder: file, above: rules, isIgnored });
+        open.push({ folder: file, above: rules, isIgnored, isPrivate });
         if (reason === undefined) tree.folders.push(file);
       } else if (reason !== undefined) tree.omitted.set(file, reason);
       else if (entry.isSymbolicLink()) tree.links.push(file);
@@ -118,6 +123,11 @@ export function walkProject(
     }
   }
   return tree;
+}
+
+/** Returns the bits of a mode that let the group and others read. undefined: there is no such file. */
+function readersOf(file: string): number | undefined {
+  return unlessFailing(() => statSync(file).mode & 0o044);
 }
 
 /** True for a package of Tutti, and for the clone from which a project has installed it. */

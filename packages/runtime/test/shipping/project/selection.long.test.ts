@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
-import { existsSync, readdirSync, rmSync, truncateSync, writeFileSync } from "node:fs";
+import { chmodSync, existsSync, readdirSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import path from "node:path";
 import { pathToFileURL } from "node:url";
@@ -151,3 +151,29 @@ test("a project that is forgotten while it is unpacked leaves the disk", async (
   await ready;
   expect([code.names(), existsSync(path.join(directory, "projects", bundle.hash))]).toEqual([[], false]);
 });
+
+test.skipIf(process.platform === "win32")(
+  "what is more private than package.json is sent only if it is asked for",
+  () => {
+    const files = {
+      "token.txt": "",
+      "data/log": "",
+      "data/rates.txt": "",
+      "own.js": "",
+      "work.js": 'require("./own.js")',
+    };
+    const root = writeFolder({ ...shop, ...files });
+    for (const name of ["package.json", "main.js", "work.js"]) chmodSync(path.join(root, name), 0o644);
+    for (const name of ["token.txt", "own.js"]) chmodSync(path.join(root, name), 0o600);
+    chmodSync(path.join(root, "data"), 0o700);
+    expect(listProject({ root }).files).toEqual(["main.js", "package.json", "work.js"]);
+    expect(listProject({ root, include: ["data/rates.txt", "*.txt"] }).files).toEqual([
+      "data/rates.txt",
+      "main.js",
+      "package.json",
+      "token.txt",
+      "work.js",
+    ]);
+    expect(namesIn(snapshotOf({ root }).bundleFor(importOf(root, "./work.js")))).toContain("own.js");
+  },
+);

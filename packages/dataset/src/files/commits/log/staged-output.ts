@@ -11,6 +11,8 @@ import { stagedPlaces, successName, syncFiles } from "../../publish/publish-step
 import { absoluteName, entriesOf, relativeName, removeName, treeOf } from "../../directory-tree.ts";
 import { removalOf, stagingName, type FileStep } from "./file-steps.ts";
 import { despitePruning, runSteps } from "./run-steps.ts";
+import { copyMode } from "../../file-modes.ts";
+import { localFiles } from "../../local-files.ts";
 
 /** Staged files of this age belong to a process that has ended. */
 const stagedMsMax = 7 * 24 * 3_600_000;
@@ -107,6 +109,19 @@ export async function stepsOfWrite(
   const trees = await inParallel(emptied, (directory) =>
     treeOf(directory, (inner) => !isHidden({ name: path.basename(inner), kind: "directory" })),
   );
+  const oldParts = new Map(
+    trees
+      .flatMap(({ files }) => files.filter((name) => !isHidden({ name: path.basename(name), kind: "file" })))
+      .map((name) => [path.dirname(name), name]),
+  );
+  await inParallel(partitions, async ([partition, files]) => {
+    const old = oldParts.get(directoryOf(partition));
+    if (old === undefined || locate(old).files !== localFiles) return;
+    await copyMode(
+      locate(old).path,
+      files.map(({ from }) => locate(from).path),
+    );
+  });
   const moves = [...partitions].flatMap(([partition, files]) =>
     files.map(({ from, name }): FileStep => ["move", from, entryName(directoryOf(partition), name)]),
   );

@@ -26,6 +26,7 @@ import {
   type FilePlace,
 } from "../../publish/publish-steps.ts";
 import { writeMarkerPrefix } from "../write-markers.ts";
+import { copyModes, hideLike } from "../../file-modes.ts";
 
 /** The replacement of an output by a pending directory. */
 interface Swap extends FilePlace {
@@ -52,6 +53,7 @@ export function commitByRename(files: FileAccess): CommitProtocol {
       const parent = path.dirname(directory);
       if (files.sync !== undefined && (await files.look(parent)) === undefined) await files.makeDirectory(parent);
       await abortable.makeDirectory(directory, { isSynced: false });
+      if (exists && files === localFiles) await hideLike(output, directory);
       const swap: Swap = { from: directory, to: output, mayStillMove: false };
       return {
         directory,
@@ -114,7 +116,10 @@ async function complete(
 /** Between the two renames, the output is missing. Readers recognize that state by the two hidden names. */
 async function replace(files: FileAccess, swap: Swap, { changes }: QueryScope): Promise<void> {
   const { from, to } = swap;
-  if (files === localFiles) await checkRemovable(to);
+  if (files === localFiles) {
+    await checkRemovable(to);
+    await copyModes(to, from);
+  }
   const old = from + oldSuffix;
   const withdraw = changes.begin();
   await files.rename(to, old).catch((thrown: unknown) => {
