@@ -29,3 +29,13 @@ export function withoutBrackets(host: string): string {
 export function isLoopback(host: string): boolean {
   return /^(localhost|::1|(::ffff:)?127(\.\d{1,3}){1,3})$/i.test(withoutBrackets(host));
 }
+
+/**
+ * Returns why a page on loopback rejects the `Host` header of a request. A website can point its own name at loopback
+ * (DNS rebinding), and then read the page. undefined: the header names this machine, with any port, or is missing.
+ */
+export function problemOfHostHeader(header: string | undefined): string | undefined {
+  const name = header?.replace(/\.?(?::\d*)?$/, "");
+  if (name === undefined || isLoopback(name) || /^[\w.-]+\.localhost$/i.test(name)) return undefined;
+  return "the Host header must be localhost or a loopback address; use one in the URL, or let the proxy send one";
+}

@@ -1,4 +1,11 @@
-export { formatAddress, isLoopback, parseAddress, withoutBrackets, type HostPort } from "./address.ts";
+export {
+  formatAddress,
+  isLoopback,
+  parseAddress,
+  problemOfHostHeader,
+  withoutBrackets,
+  type HostPort,
+} from "./address.ts";
 export { alignColumns } from "./align-columns.ts";
 export { assert, InvariantError } from "./assert.ts";
 export { BuilderStep } from "./builder-step.ts";

@@ -15,6 +15,8 @@ export type MasterRecord =
       /** Location of the stored job, if it is detached. It is stored before this record is written. */
       readonly body?: DetachedBody;
     }
+  /** A driver has attached to a held job, so it may run. */
+  | { readonly kind: "approved"; readonly job: string }
   /** The output of this attempt is the one that counts for its partition. */
   | { readonly kind: "done"; readonly task: string }
   /** The job is over, and nothing of it is needed. */
@@ -45,12 +47,16 @@ export type JobOutcome = "succeeded" | "failed" | "canceled";
 export interface BlobName {
   readonly name: string;
   readonly bytes: number;
+  /** The key that encrypts the bytes, in base64. undefined: a release up to 0.1.10 has stored them as they are. */
+  readonly key?: string;
 }
 
 /** A stored job that outlives its driver. */
 export interface DetachedBody extends BlobName {
   /** Equal for jobs with the same stages, whatever their functions are. It tells a different job with the same name. */
   readonly shape: string;
+  /** True if the job's record had no seal. Its author is unknown, so it runs only after a driver attaches to it. */
+  readonly isHeld?: boolean;
 }
 
 /** The end of a job. */
@@ -112,6 +118,7 @@ const endedJobsMax = 200;
 interface MutableJob extends LoggedJob {
   readonly done: Set<string>;
   end: LoggedJob["end"];
+  body: LoggedJob["body"];
 }
 
 /** Applies records to a state. Equal records in the same order give the same state. */
@@ -137,6 +144,11 @@ export function createMasterState(): { readonly state: MasterState; readonly app
           const { kind: _, atMs, body, ...about } = record;
           state.jobCount = Math.max(state.jobCount, numberOf(record.job));
           jobs.set(record.job, { ...about, startedAtMs: atMs, body, done: new Set(), end: undefined });
+          break;
+        }
+        case "approved": {
+          const job = jobs.get(record.job);
+          if (job?.body !== undefined) job.body = { ...job.body, isHeld: false };
           break;
         }
         case "done": {

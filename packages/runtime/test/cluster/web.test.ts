@@ -1,3 +1,5 @@
+import { once } from "node:events";
+import { get, type IncomingMessage } from "node:http";
 import { freePorts } from "@tutti/testkit";
 import { afterEach, describe, expect, test } from "vitest";
 import { startMaster } from "../../src/cluster/master/master.ts";
@@ -93,6 +95,17 @@ describe("the page of a master", () => {
       { lines: () => [], follow: () => () => {}, report: () => 0, metrics: () => "" },
     );
     await expect(open).rejects.toMatchObject({ code: "invalid-argument" });
+  });
+
+  test.each([
+    ["news.example", 403],
+    ["127.0.0.1.news.example:80", 403],
+    ["localhost:9999", 200],
+    ["[::1]:9999", 200],
+  ])("responds to the Host %s with %i", async (host, status) => {
+    const { url } = await serve();
+    const [response] = (await once(get(`${url}/events`, { headers: { host } }), "response")) as [IncomingMessage];
+    expect(response.destroy().statusCode).toBe(status);
   });
 
   test("returns the events, and the report of a running master", async () => {

@@ -17,6 +17,7 @@ import { LogStore, openSimLog, type SimLog } from "./sim-log.ts";
 import { SimWorker } from "./sim-worker.ts";
 import type { VirtualTime } from "./virtual-time.ts";
 import { createDriverProgram } from "../../src/cluster/wire/driver-program.ts";
+import { createStoreSeal } from "../../src/cluster/master/store-seal.ts";
 
 const graceMs = 300;
 const leaseMs = 2_000;
@@ -255,6 +256,7 @@ export class SimWorld {
       detached: { resultBytesMax: 1_000_000, retentionMs: 1_000_000, resultsMax: 100 },
       log: master.log,
       blobs: master.log.blobs,
+      seal: createStoreSeal(Buffer.alloc(32)),
       address: master.name,
       members: [...this.#members],
       signal: AbortSignal.any([master.over.signal, master.log.refused]),

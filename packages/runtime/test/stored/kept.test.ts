@@ -5,6 +5,7 @@ import { startServer } from "@tutti/coord/server";
 import { expect, test } from "vitest";
 import { inputSuffixOf } from "../../src/cluster/master/block-digests.ts";
 import { openMasterLog } from "../../src/cluster/master/master-log.ts";
+import { createStoreSeal } from "../../src/cluster/master/store-seal.ts";
 
 /** A sample has the data of each node of the log, by name. */
 async function keptIn(sample: string) {
@@ -13,7 +14,8 @@ async function keptIn(sample: string) {
   await using session = await connect(server);
   for (const [name, data] of Object.entries(nodes)) await session.create(`/log/${name}`, data, { parents: true });
   const lease = await createElection(session, "/masters", { id: "one" }).campaign();
-  const { state } = await openMasterLog(session, "/log", lease);
+  const seal = createStoreSeal(Buffer.alloc(32));
+  const { state } = await openMasterLog(session, "/log", { lease, seal });
   return [...state.kept.values()];
 }
 

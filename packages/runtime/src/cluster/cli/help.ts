@@ -20,14 +20,19 @@ Options:
               Default: TUTTI_COORD, or else 127.0.0.1:2181/tutti.
   --coord-auth-file FILE
               A file with user:password for the coordination servers.
-              Default: the value of TUTTI_COORD_AUTH.
+              Default: the value of TUTTI_COORD_AUTH. For servers that require
+              SASL, put user:password into TUTTI_COORD_SASL.
   --master host:port
               Worker only: a program that runs startClusterExecutor, instead of
               --coord. Default: TUTTI_MASTER.
   --secret-file FILE
               The secret that all processes of the cluster share. The file must
               have at least 32 bytes and mode 600 or 640. Default: the file
-              TUTTI_SECRET_FILE, or else the value of TUTTI_SECRET.
+              TUTTI_SECRET_FILE, or else the value of TUTTI_SECRET. Without
+              those, processes of one user and machine share ~/.tutti/secret.
+  --previous-secret-file FILE
+              Master only: the secret under which the jobs were stored. The
+              master stores them again under the new secret when it leads.
   --listen host:port
               The address for other members. Default: a free port on 127.0.0.1.
               With a secret, a worker uses the address that reaches its master,
@@ -64,8 +69,7 @@ Masters and workers run until they receive SIGTERM or SIGINT. A worker then stop
 accepting tasks, and exits when its data is not needed any more, or after one
 minute. A second signal stops it immediately.
 
-Anyone who can connect to a master or a worker can run code on it. If a secret is
-set, they also need the secret.
+Anyone who knows the secret and reaches a master or a worker can run code on it.
 
 Exit status: 0 success, 1 failure, 2 invalid command line, 3 no master.
 `;

@@ -17,6 +17,7 @@ export interface Arguments {
   readonly heapBytesMax: number | undefined;
   readonly masterWaitMs: number | undefined;
   readonly secret: Uint8Array | undefined;
+  readonly previousSecret: Uint8Array | undefined;
   readonly tls: ClusterTls | undefined;
   /** `false` if `--no-closures` was given. */
   readonly allowClosures: false | undefined;
@@ -53,6 +54,7 @@ const flags = {
   compression: { type: "string" },
   "event-log": { type: "string" },
   "secret-file": { type: "string" },
+  "previous-secret-file": { type: "string" },
   "tls-cert": { type: "string" },
   "tls-key": { type: "string" },
   "tls-ca": { type: "string" },
@@ -72,6 +74,7 @@ export function readArguments(given: readonly string[], environment: NodeJS.Proc
   }
   const { values, positionals } = parsed;
   const secretFile = values["secret-file"] ?? environment["TUTTI_SECRET_FILE"];
+  const previousFile = values["previous-secret-file"];
   const authFile = values["coord-auth-file"];
   const master = values.master ?? (values.coord === undefined ? environment["TUTTI_MASTER"] : undefined);
   if (values.master !== undefined && values.coord !== undefined)
@@ -87,6 +90,7 @@ export function readArguments(given: readonly string[], environment: NodeJS.Proc
     master: master === undefined ? undefined : addressOf("--master", master),
     coordOptions: coordOptionsOf(
       authFile === undefined ? environment["TUTTI_COORD_AUTH"] : Buffer.from(readSecret(authFile)).toString(),
+      environment["TUTTI_COORD_SASL"],
     ),
     metrics: values.metrics === undefined ? undefined : addressOf("--metrics", values.metrics),
     memoryBytesMax: bytesOf("--memory", values.memory),
@@ -102,6 +106,7 @@ export function readArguments(given: readonly string[], environment: NodeJS.Proc
           ? undefined
           : Buffer.from(secretText)
         : readSecret(secretFile),
+    previousSecret: previousFile === undefined ? undefined : readSecret(previousFile),
     tls:
       readTls([values["tls-cert"], values["tls-key"], values["tls-ca"]]) ??
       (tlsText === "" ? undefined : decodeTls(tlsText)),
@@ -150,10 +155,15 @@ function readSecret(file: string): Uint8Array {
   );
 }
 
-function coordOptionsOf(auth: string | undefined): CoordOptions["coordOptions"] {
-  if (auth === undefined) return undefined;
-  if (auth.includes(":")) return { auth: [{ scheme: "digest", credential: auth.trim() }] };
-  throw new RuntimeError("invalid-argument", "the credentials for the coordination service must be user:password");
+function coordOptionsOf(auth: string | undefined, sasl: string | undefined): CoordOptions["coordOptions"] {
+  if (auth === undefined && sasl === undefined) return undefined;
+  if ([auth, sasl].some((login) => login?.includes(":") === false))
+    throw new RuntimeError("invalid-argument", "the credentials for the coordination service must be user:password");
+  const [user = "", ...password] = sasl?.trim().split(":") ?? [];
+  return {
+    ...(auth !== undefined && { auth: [{ scheme: "digest", credential: auth.trim() }] }),
+    ...(sasl !== undefined && { sasl: { user, password: password.join(":") } }),
+  };
 }
 
 /** All units are powers of 1024, as in Java and Spark. */

@@ -21,7 +21,7 @@ const memberFlags = ["listen", "advertise", "metrics"];
 
 /** The flags that only some commands use. */
 const ownFlags: Readonly<Record<string, readonly string[]>> = {
-  master: [...memberFlags, "web", "event-log", "blob-directory"],
+  master: [...memberFlags, "web", "event-log", "blob-directory", "previous-secret-file"],
   worker: [
     ...memberFlags,
     "master",

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import type { ConnectOptions, Session } from "@tutti/coord";
 import { parseAddress, type OptionNames } from "@tutti/stdx";
 import { RuntimeError } from "../../runtime-error.ts";
@@ -14,7 +15,7 @@ export interface CoordOptions {
   readonly coord: string;
   /** How long a process may be unreachable before others take over. Default: 10,000. */
   readonly sessionTimeoutMs?: number;
-  /** Other options of `connect` in `@tutti/coord`: credentials, TLS. */
+  /** Other options of `connect` in `@tutti/coord`: credentials, TLS. With a login, `acl` defaults to `acls.creatorOnly`. */
   readonly coordOptions?: Omit<ConnectOptions, "sessionTimeoutMs" | "signal" | "chroot">;
 }
 
@@ -35,7 +36,7 @@ export interface CoordPlace {
  * Imports the optional peer, which clusters without a coordination service do not need. Call it before a retry loop, so
  * that a missing package does not pass for an outage.
  */
-export async function loadCoord(): Promise<Pick<typeof import("@tutti/coord"), "connect">> {
+export async function loadCoord(): Promise<Pick<typeof import("@tutti/coord"), "acls" | "connect">> {
   try {
     return await import("@tutti/coord");
   } catch (cause) {
@@ -48,10 +49,18 @@ export async function loadCoord(): Promise<Pick<typeof import("@tutti/coord"), "
 /** Opens a session and creates the folders. */
 export async function openCoord(options: CoordOptions, signal: AbortSignal): Promise<CoordPlace> {
   const { hosts, root } = splitConnectString(options.coord);
-  const { connect } = await loadCoord();
+  const { acls, connect } = await loadCoord();
   const { sessionTimeoutMs = 10_000, coordOptions } = options;
+  const hasLogin = coordOptions?.sasl !== undefined || coordOptions?.auth?.some(({ scheme }) => scheme === "digest");
+  const acl = coordOptions?.acl ?? (hasLogin === true ? acls.creatorOnly : undefined);
   // A member ends all that belongs to an expired session, and then opens the next one itself.
-  const session = await connect(hosts, { ...coordOptions, sessionTimeoutMs, signal, renew: false });
+  const session = await connect(hosts, {
+    ...coordOptions,
+    ...(acl && { acl }),
+    sessionTimeoutMs,
+    signal,
+    renew: false,
+  });
   try {
     const folders = {
       masters: `${root}/masters`,
@@ -60,7 +69,18 @@ export async function openCoord(options: CoordOptions, signal: AbortSignal): Pro
       blobs: `${root}/blobs`,
     };
     const place = { session, ...folders };
+    // Other programs may use the parents of the root.
+    if (hasLogin === true && coordOptions?.acl === undefined && root.lastIndexOf("/") > 0)
+      await session.ensurePath(root.slice(0, root.lastIndexOf("/")), { acl: acls.open, signal });
     for (const path of Object.values(folders)) await session.ensurePath(path, { signal });
+    if (acl !== undefined) {
+      const isRootOwn = (await session.children(root, { signal })).every((name) => Object.hasOwn(folders, name));
+      for (const path of [...(isRootOwn ? [root] : []), ...Object.values(folders)]) {
+        // An ACL that an operator has set stays.
+        const { acl: present } = await session.getAcl(path, { signal });
+        if (isDeepStrictEqual(present, acls.open)) await session.setAcl(path, acl, { signal });
+      }
+    }
     return place;
   } catch (thrown) {
     await session.close();

@@ -16,7 +16,7 @@ import { eventListenerOf } from "../../logger.ts";
 import { RuntimeError } from "../../runtime-error.ts";
 import { captureJob } from "../wire/captured-job.ts";
 import { installedVersions, packagesField } from "../wire/package-versions.ts";
-import { type ClusterSecurity, linkOptions, securityNames } from "../wire/cluster-link.ts";
+import { type ClusterSecurity, linkOptions, secretOf, securityNames } from "../wire/cluster-link.ts";
 import { type CoordOptions, endOf, loadCoord, openCoord, sessionNames } from "../coordination/coord-place.ts";
 import { followMaster } from "../coordination/follow-master.ts";
 import { watchElection } from "../coordination/leader-watch.ts";
@@ -115,6 +115,7 @@ export async function connectCluster(coord: string, options: ConnectClusterOptio
   if (isFromIteration(arguments)) options = {};
   checkOptions("connectCluster", options, driverOptionNames);
   options ??= {};
+  secretOf(options);
   await loadCoord();
   const { slotsMin = 1, masterWaitMs = 30_000 } = options;
   const onEvent = eventListenerOf(options);

@@ -6,6 +6,7 @@ import type { Lease } from "@tutti/coord/recipes";
 import { makeDirectoryDurably, removeWithRetry, renameWithRetry, syncDirectory, syncFile } from "@tutti/stdx/files";
 import { jobOf, type BlobName } from "../../core/master-state.ts";
 import { RuntimeError } from "../../runtime-error.ts";
+import { decrypt, encrypt, type StoreSeal } from "./store-seal.ts";
 
 /** Maximum size of a node in the coordination service. Servers accept a megabyte, and a quarter of it is enough. */
 const nodeBytesMax = 256 * 1024;
@@ -21,13 +22,24 @@ export interface BlobStore {
   names(): Promise<readonly string[]>;
 }
 
-/** Returns a name that is unique to these bytes. It begins with the job, so that unused blobs can be found. */
-export function blobNameOf(job: string, bytes: Uint8Array): BlobName {
-  return { name: `${job}.${hashOf(bytes)}`, bytes: bytes.length };
+/** Encrypted bytes, and the entry of the log that finds and opens them. */
+export interface SealedBlob {
+  readonly name: BlobName;
+  readonly sealed: Uint8Array;
 }
 
-/** Reads a blob. Throws `corrupt-block` if it is missing or has other bytes. */
-export async function readBlob(store: BlobStore, { name, bytes: expected }: BlobName): Promise<Uint8Array> {
+/** Encrypts bytes under a name that is unique to them. It begins with the job, so that unused blobs can be found. */
+export function sealBlob(seal: StoreSeal, job: string, bytes: Uint8Array): SealedBlob {
+  const key = seal.keyOfBlob(job, bytes);
+  const sealed = encrypt(key, bytes);
+  return {
+    sealed,
+    name: { name: `${job}.${hashOf(sealed)}`, bytes: sealed.length, key: Buffer.from(key).toString("base64") },
+  };
+}
+
+/** Reads and decrypts a blob. Throws `corrupt-block` if it is missing or has other bytes. */
+export async function readBlob(store: BlobStore, { name, bytes: expected, key }: BlobName): Promise<Uint8Array> {
   const bytes = await store.get(name);
   if (bytes === undefined) {
     throw new RuntimeError(
@@ -35,7 +47,8 @@ export async function readBlob(store: BlobStore, { name, bytes: expected }: Blob
       `${name} is missing: check that all masters share the blobDirectory and that nothing deletes its files`,
     );
   }
-  if (bytes.length === expected && name.endsWith(hashOf(bytes))) return bytes;
+  const opened = key === undefined ? bytes : decrypt(Buffer.from(key, "base64"), bytes);
+  if (opened !== undefined && bytes.length === expected && name.endsWith(hashOf(bytes))) return opened;
   throw new RuntimeError(
     "corrupt-block",
     `${name} is corrupt: size or checksum mismatch (expected ${expected} bytes, got ${bytes.length})`,
@@ -115,7 +128,6 @@ function openBlobDirectory(directory: string): BlobStore {
     put: (name, bytes) =>
       guarded(`${name} cannot be written`, async () => {
         const aside = `${pathOf(name)}.${process.pid}.tmp`;
-        // Workers run these files, so nobody else may write them, or read them, because they may be confidential.
         const file = await openFile(aside, "w", 0o600);
         try {
           await file.writeFile(bytes);

@@ -7,7 +7,7 @@ import { checkJob } from "../../jobs/check-job.ts";
 import { describeFailure } from "../../jobs/job-errors.ts";
 import { portError, reviveError } from "../../jobs/portable-error.ts";
 import { RuntimeError } from "../../runtime-error.ts";
-import { blobNameOf, readBlob, removeUnwanted, type BlobStore } from "./blob-store.ts";
+import { readBlob, removeUnwanted, sealBlob, type BlobStore } from "./blob-store.ts";
 import type { CapturedJob } from "../wire/captured-job.ts";
 import {
   checkDetached,
@@ -23,6 +23,7 @@ import type { ReceiptQuestion, SentJob } from "../wire/driver-messages.ts";
 import { loggedFailure, type JobProgress } from "./job-progress.ts";
 import type { JobStageReport } from "../wire/master-report.ts";
 import { runLoggedJob, type LoggedRunParts } from "./run-logged-job.ts";
+import type { StoreSeal } from "./store-seal.ts";
 
 export interface DetachedOptions {
   /** Maximum size of a result. */
@@ -35,6 +36,7 @@ export interface DetachedOptions {
 
 export interface DetachedParts extends LoggedRunParts, DetachedOptions {
   readonly blobs: BlobStore;
+  readonly seal: StoreSeal;
   readonly progress: JobProgress;
   /** Resolves when the workers have reported their outputs. */
   readonly recovered: Promise<void>;
@@ -90,14 +92,15 @@ class Detached implements DetachedJobs {
   constructor(parts: DetachedParts) {
     this.#parts = parts;
     for (const logged of parts.log.state.jobs.values()) {
-      if (logged.end === undefined && logged.body !== undefined) void this.#resume(logged, logged.body);
+      if (logged.end === undefined && logged.body !== undefined && logged.body.isHeld !== true)
+        void this.#resume(this.#open(logged.job), logged, logged.body);
     }
     void this.#sweep();
     void this.#expire();
   }
 
   async submit(connection: DriverConnection, request: string, sent: SentJob): Promise<void> {
-    const { log, blobs, newJob } = this.#parts;
+    const { log, newJob } = this.#parts;
     const last = this.#lastJobOf(request);
     const isExpired = last?.end !== undefined && last.end.result === undefined;
     const known = isExpired ? undefined : last;
@@ -118,8 +121,7 @@ class Detached implements DetachedJobs {
       checkDetached(sent.graph);
       const bytes = encodeBody(connection.assemble(sent));
       const job = newJob();
-      const body = blobNameOf(job, bytes);
-      await this.#put(blobs, body, bytes, `the job ${sent.graph.name}, including its closures,`);
+      const body = await this.#put(job, bytes, `the job ${sent.graph.name}, including its closures,`);
       const { name, label } = sent.graph;
       const about = { job, request, driver: connection.driver, name, body: { ...body, shape: shapeOf(sent.graph) } };
       await log.append({ kind: "job", ...about, label, atMs: this.#parts.clock.wallMs() });
@@ -141,6 +143,7 @@ class Detached implements DetachedJobs {
     if (logged !== undefined && logged.body !== undefined && logged.end === undefined) {
       const listeners = this.#listeners.get(job) ?? new Map<string, DriverConnection>();
       this.#listeners.set(job, listeners.set(request, connection));
+      if (this.#isHeld(job)) await this.#approve(logged, logged.body);
       return;
     }
     try {
@@ -164,8 +167,10 @@ class Detached implements DetachedJobs {
   }
 
   kill(job: string): boolean {
+    const reason = new RuntimeError("canceled", `the job ${job} was killed`);
+    if (this.#isHeld(job)) void this.#end(this.#open(job), "canceled", failed(reason));
     const running = this.#running.get(job);
-    running?.cancel.abort(new RuntimeError("canceled", `the job ${job} was killed`));
+    running?.cancel.abort(reason);
     return running !== undefined;
   }
 
@@ -232,9 +237,21 @@ class Detached implements DetachedJobs {
     return running;
   }
 
-  /** Continues a job of an earlier term. */
-  async #resume(logged: LoggedJob, body: BlobName): Promise<void> {
+  /** True if a job waits for a driver to attach. */
+  #isHeld(job: string): boolean {
+    const logged = this.#parts.log.state.jobs.get(job);
+    return logged?.body?.isHeld === true && logged.end === undefined && !this.#running.has(job);
+  }
+
+  /** Starts a held job. Later masters continue it without a driver. */
+  async #approve(logged: LoggedJob, body: BlobName): Promise<void> {
     const running = this.#open(logged.job);
+    await this.#parts.log.append({ kind: "approved", job: logged.job });
+    void this.#resume(running, logged, body);
+  }
+
+  /** Continues a job of an earlier term. */
+  async #resume(running: RunningDetached, logged: LoggedJob, body: BlobName): Promise<void> {
     let bytes: Uint8Array;
     try {
       bytes = await readBlob(this.#parts.blobs, body);
@@ -312,23 +329,22 @@ class Detached implements DetachedJobs {
   }
 
   async #keep(job: string, result: DetachedResult): Promise<BlobName> {
-    const { blobs, resultBytesMax } = this.#parts;
+    const { resultBytesMax } = this.#parts;
     const bytes = result.results.flat().reduce((sum, block) => sum + block.length, 0);
     const what = `the result of the job ${job}`;
     if (bytes > resultBytesMax) {
       const limit = `it has ${bytes} bytes, and resultBytesMax is ${resultBytesMax}`;
       throw new RuntimeError("too-large", `${what} cannot be stored: ${limit}; let the job write files`);
     }
-    const encoded = encodeResult(result);
-    const name = blobNameOf(job, encoded);
-    await this.#put(blobs, name, encoded, what);
-    return name;
+    return await this.#put(job, encodeResult(result), what);
   }
 
-  async #put(blobs: BlobStore, { name }: BlobName, bytes: Uint8Array, what: string): Promise<void> {
-    this.#own.add(name);
+  async #put(job: string, bytes: Uint8Array, what: string): Promise<BlobName> {
+    const { name, sealed } = sealBlob(this.#parts.seal, job, bytes);
+    this.#own.add(name.name);
     try {
-      await blobs.put(name, bytes);
+      await this.#parts.blobs.put(name.name, sealed);
+      return name;
     } catch (thrown) {
       if (!(thrown instanceof RuntimeError)) throw thrown;
       throw new RuntimeError(thrown.code, `${what} cannot be stored: ${thrown.plainMessage}`, { cause: thrown });

@@ -8,6 +8,8 @@ import {
   type MasterState,
 } from "../../core/master-state.ts";
 import { RuntimeError } from "../../runtime-error.ts";
+import type { StoreSeal } from "./store-seal.ts";
+import { readRecords } from "./stored-records.ts";
 
 /** Maximum size of a batch of records. Servers accept a megabyte, and a quarter of it is enough. */
 const batchBytesMax = 256 * 1024;
@@ -41,25 +43,38 @@ interface Pending {
   readonly done: PromiseWithResolvers<void>;
 }
 
-/** Reads the log of earlier masters. */
+export interface LogOptions {
+  readonly lease: Lease;
+  readonly seal: StoreSeal;
+  /** Called if the records have no seal. */
+  readonly onAdopted?: () => void;
+  readonly nodesMax?: number;
+}
+
+/** Reads the log of earlier masters, and stores it under the current secret. Rejects with `ForeignLogError`. */
 export async function openMasterLog(
   session: Session,
   path: string,
-  lease: Lease,
-  nodesMax: number = defaultNodesMax,
+  { lease, seal, onAdopted, nodesMax = defaultNodesMax }: LogOptions,
 ): Promise<MasterLog> {
   const names = (await session.children(path)).toSorted(bySequence);
-  const batches = await Promise.all(names.map(async (name) => await session.get(`${path}/${name}`)));
-  const records = batches.flatMap(({ data }) => JSON.parse(Buffer.from(data).toString("utf8")) as MasterRecord[]);
+  const nodes = await Promise.all(
+    names.map(async (name) => ({ path: `${path}/${name}`, data: (await session.get(`${path}/${name}`)).data })),
+  );
+  const { records, isAdopted, needsSnapshot } = readRecords(nodes, seal);
   const { state, apply } = createMasterState();
   for (const record of recordsInForce(records)) apply(record);
-  return new CoordLog({ session, path, lease, state, apply, names, nodesMax });
+  const log = new CoordLog({ session, path, lease, seal, state, apply, names, nodesMax });
+  if (needsSnapshot) await log.compact();
+  if (isAdopted) onAdopted?.();
+  return log;
 }
 
 interface LogParts {
   readonly session: Session;
   readonly path: string;
   readonly lease: Lease;
+  readonly seal: StoreSeal;
   readonly state: MasterState;
   readonly apply: (record: MasterRecord) => void;
   readonly names: readonly string[];
@@ -115,7 +130,7 @@ class CoordLog implements MasterLog {
           for (const record of records) this.#parts.apply(record);
           done.resolve();
         }
-        if (this.#nodes.length > this.#parts.nodesMax) await this.#compact();
+        if (this.#nodes.length > this.#parts.nodesMax) await this.compact();
       } catch (cause) {
         this.#break(cause, batch);
       }
@@ -133,9 +148,9 @@ class CoordLog implements MasterLog {
   }
 
   async #writeBatch(batch: readonly Pending[]): Promise<void> {
-    const { session, path, lease } = this.#parts;
+    const { session, path, lease, seal } = this.#parts;
     const texts = batch.map(({ text }) => text).filter((text) => text !== "");
-    const data = `[${texts.join(",")}]`;
+    const data = seal.seal(`[${texts.join(",")}]`);
     for (;;) {
       try {
         const transaction = session.transaction().guard(lease.check);
@@ -150,8 +165,8 @@ class CoordLog implements MasterLog {
     }
   }
 
-  /** Replaces the records by a snapshot of the state. */
-  async #compact(): Promise<void> {
+  /** Replaces the records by a snapshot of the state. No write may be in flight. */
+  async compact(): Promise<void> {
     const { session, lease } = this.#parts;
     const old = this.#nodes;
     this.#nodes = [];

@@ -26,6 +26,7 @@ import type { JobReport, JobStageReport, MasterReport, WorkerReport } from "../w
 import type { ClusterBlock } from "../wire/messages.ts";
 import { runLoggedJob } from "./run-logged-job.ts";
 import { disposeValues, WorkerPool } from "./worker-pool.ts";
+import type { StoreSeal } from "./store-seal.ts";
 
 export interface TermOptions {
   readonly workerWaitMs: number;
@@ -42,6 +43,7 @@ export interface TermParts extends TermOptions {
   readonly log: MasterLog;
   /** Storage for data that is too large for the log. */
   readonly blobs: BlobStore;
+  readonly seal: StoreSeal;
   /** Address of this master, for reports. */
   readonly address: string;
   /** Names of the workers that are registered when the term begins. The master waits for their reports. */

@@ -1,5 +1,5 @@
 import { createServer, type ServerResponse } from "node:http";
-import { isLoopback } from "@tutti/stdx";
+import { isLoopback, problemOfHostHeader } from "@tutti/stdx";
 import { listenOn } from "@tutti/link/sockets";
 import { RuntimeError } from "../../runtime-error.ts";
 import type { ClusterAddress } from "../wire/cluster-link.ts";
@@ -29,7 +29,11 @@ export async function startWebServer({ host, port }: ClusterAddress, source: Web
     const what = `the web page has no authentication, so its host must be a loopback address, got ${host}; use 127.0.0.1 and a tunnel, or --metrics for probes and Prometheus`;
     throw new RuntimeError("invalid-argument", what);
   }
-  return await serveHttp({ host, port }, "the web page", (pathname, response) => answer(pathname, response, source));
+  return await serveHttp({ host, port }, "the web page", (pathname, response) => {
+    const problem = problemOfHostHeader(response.req.headers.host);
+    if (problem === undefined) answer(pathname, response, source);
+    else send(response, 403, "text/plain", `${problem}\n`);
+  });
 }
 
 /** Serves GET requests. `what` names the server in errors. */

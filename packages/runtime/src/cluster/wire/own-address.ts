@@ -25,11 +25,11 @@ async function hostToward({ host, port }: ClusterAddress): Promise<string> {
 }
 
 /**
- * Returns the host on which a member listens by default: the one that reaches its peer. It stays loopback without
- * authentication, and with certificates that must name the host.
+ * Returns the host on which a member listens by default: the one that reaches its peer. It stays loopback with the
+ * default secret, and with certificates that must name the host.
  */
 export async function defaultHostToward(peer: ClusterAddress, { secret, tls }: ClusterSecurity): Promise<string> {
-  const mayBeReached = tls === undefined ? secret !== undefined : tls.servername !== undefined;
+  const mayBeReached = secret !== undefined && (tls === undefined || tls.servername !== undefined);
   return mayBeReached ? await hostToward(peer) : defaultListen.host;
 }
 
