@@ -5,6 +5,8 @@ import { eventually, type Machine, type MachineCommand } from "@tutti/testkit";
 import type { ServerKind } from "./server-processes.ts";
 
 const readyMsMax = 120_000;
+/** The variables that the manifests take from their Secret. */
+const logins = "TUTTI_COORD_SASL=tutti:example LOGIN=tutti:example";
 
 /** Plays the controller, the kubelet and the DNS for a shipped manifest, with one machine for each pod. */
 export class StatefulSet {
@@ -70,7 +72,7 @@ export class StatefulSet {
   }
 
   #exec(machine: Machine, script: string): MachineCommand {
-    const variables = `HOSTNAME=${this.#nameOf(machine)} NAMESPACE=shop REPLICAS=${this.#size}`;
+    const variables = `HOSTNAME=${this.#nameOf(machine)} NAMESPACE=shop REPLICAS=${this.#size} ${logins}`;
     return machine.start(`${variables} exec bash -c '${script.replaceAll("'", String.raw`'\''`)}'`);
   }
 
@@ -104,7 +106,7 @@ export class StatefulSet {
       await eventually(
         async () =>
           assert.equal(
-            await machine.start(this.#probe).ended,
+            await machine.start(`${logins} ${this.#probe}`).ended,
             0,
             `${this.#nameOf(machine)} is not ready:\n${pod.output().slice(-2000)}`,
           ),

@@ -1,16 +1,26 @@
-# A standing cluster on one machine. The secret comes from the file .env.
+# A standing cluster on one machine. The secret and the login come from the file .env.
 x-member: &member
   build: .
   init: true
   environment:
     TUTTI_COORD: coord:2181/tutti
     TUTTI_SECRET: ${TUTTI_SECRET:?write TUTTI_SECRET=... into .env}
+    TUTTI_COORD_SASL: ${TUTTI_COORD_SASL:?write TUTTI_COORD_SASL=user:password into .env}
 
 services:
   coord:
     build: .
     init: true
-    command: [node_modules/.bin/tutti-coord, serve, --config, zoo.cfg]
+    environment:
+      LOGIN: ${TUTTI_COORD_SASL}
+      ZK_JAAS_CONFIG: /tmp/jaas.conf
+    command:
+      - bash
+      - -c
+      - |
+        umask 077
+        echo "Server { DigestLoginModule required user_$${LOGIN%%:*}=\"$${LOGIN#*:}\"; };" > /tmp/jaas.conf
+        exec node_modules/.bin/tutti-coord serve --config zoo.cfg
     volumes: [coord:/data]
   master:
     <<: *member

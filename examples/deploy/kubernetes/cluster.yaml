@@ -24,6 +24,7 @@ spec:
             - name: TUTTI_COORD
               value: tutti-coord-0.tutti-coord:2181,tutti-coord-1.tutti-coord:2181,tutti-coord-2.tutti-coord:2181/tutti
             - { name: TUTTI_SECRET, valueFrom: { secretKeyRef: { name: tutti, key: secret } } }
+            - { name: TUTTI_COORD_SASL, valueFrom: { secretKeyRef: { name: tutti, key: login } } }
           readinessProbe: { httpGet: { path: /health, port: 9100 } }
           livenessProbe: { httpGet: { path: /metrics, port: 9100 }, timeoutSeconds: 10 }
           resources: { requests: { cpu: 500m, memory: 1Gi }, limits: { memory: 1Gi } }
@@ -57,6 +58,7 @@ spec:
             - name: TUTTI_COORD
               value: tutti-coord-0.tutti-coord:2181,tutti-coord-1.tutti-coord:2181,tutti-coord-2.tutti-coord:2181/tutti
             - { name: TUTTI_SECRET, valueFrom: { secretKeyRef: { name: tutti, key: secret } } }
+            - { name: TUTTI_COORD_SASL, valueFrom: { secretKeyRef: { name: tutti, key: login } } }
           readinessProbe: { httpGet: { path: /health, port: 9100 } }
           livenessProbe: { httpGet: { path: /metrics, port: 9100 }, timeoutSeconds: 10 }
           resources: { requests: { cpu: "2", memory: 4Gi }, limits: { memory: 4Gi } }

@@ -44,15 +44,21 @@ spec:
           env:
             # Keep it equal to replicas. A change restarts the pods with the new list of servers.
             - { name: REPLICAS, value: "3" }
+            # user:password. The probe logs in with it, too.
+            - { name: TUTTI_COORD_SASL, valueFrom: { secretKeyRef: { name: tutti, key: login } } }
           command: [bash, -c]
           args:
             - |
               echo $((${HOSTNAME##*-} + 1)) > /data/myid
+              user="user_${TUTTI_COORD_SASL%%:*}=\"${TUTTI_COORD_SASL#*:}\""
+              (umask 077 && echo "Server { DigestLoginModule required $user; };" > /tmp/jaas.conf)
+              export ZK_JAAS_CONFIG=/tmp/jaas.conf
               cat > /tmp/zoo.cfg <<END
               clientPort=2181
               dataDir=/data
               standaloneEnabled=false
               quorumListenOnAllIPs=true
+              sessionRequireClientSASLAuth=true
               tutti.secretFile=/secret/secret
               metricsProvider.httpPort=9100
               END

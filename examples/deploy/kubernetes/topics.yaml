@@ -1,4 +1,4 @@
-# An ensemble of three servers for Kafka's clients. Add --users-file and --tls-cert before other teams can reach it.
+# An ensemble of three servers for Kafka's clients. They log in by SCRAM. Add --tls-cert to encrypt the records.
 apiVersion: v1
 kind: Service
 metadata: { name: tutti-topics }
@@ -45,13 +45,16 @@ spec:
             # Keep it equal to replicas. A change restarts the pods with the new list of servers.
             - { name: REPLICAS, value: "3" }
             - { name: NAMESPACE, valueFrom: { fieldRef: { fieldPath: metadata.namespace } } }
+            - { name: LOGIN, valueFrom: { secretKeyRef: { name: tutti, key: login } } }
           command: [bash, -c]
           args:
             - |
+              (umask 077 && echo "${LOGIN#*:}" | node_modules/.bin/tutti-topics user "${LOGIN%%:*}" > /tmp/users)
               for ((i = 0; i < REPLICAS; i++)); do
                 servers+=(--server "$((i + 1))=tutti-topics-$i.tutti-topics.$NAMESPACE.svc:9092:9093")
               done
               exec node_modules/.bin/tutti-topics serve --id $((${HOSTNAME##*-} + 1)) --host 0.0.0.0 "${servers[@]}" \
+                --users-file /tmp/users --sasl-mechanisms SCRAM-SHA-256,SCRAM-SHA-512 \
                 --directory /data/topics --secret-file /secret/secret --metrics-port 9100 --metrics-host 0.0.0.0
           readinessProbe: { httpGet: { path: /health, port: 9100 } }
           livenessProbe: { tcpSocket: { port: 9100 }, initialDelaySeconds: 300 }

@@ -5,7 +5,10 @@ import { connectCluster, kubernetesLauncher, startClusterExecutor } from "@tutti
 /** Only the executor depends on where the program runs. */
 async function openExecutor(): Promise<Executor> {
   const { TUTTI_COORD: coord, TUTTI_SECRET: secret = "", WORKER_IMAGE: image } = process.env;
-  if (coord !== undefined) return await connectCluster(coord, { secret: Buffer.from(secret) });
+  if (coord !== undefined) {
+    const [, user = "", password = ""] = /^(.*?):(.*)$/.exec(process.env["TUTTI_COORD_SASL"] ?? "") ?? [];
+    return await connectCluster(coord, { secret: Buffer.from(secret), coordOptions: { sasl: { user, password } } });
+  }
   if (image === undefined) return createExecutor({ threads: 2 });
   const worker = {
     image,

@@ -32,16 +32,24 @@ async function tlsOf(args: CommandArguments): Promise<ClientTls | undefined> {
   return { ...(ca && { ca }), ...(cert && { cert }), ...(key && { key }) };
 }
 
-/** Returns the login in `TUTTI_COORD_AUTH` in the form of `--auth`. undefined: the variable is empty or not set. */
-export function authOfEnvironment(): string | undefined {
-  const login = process.env["TUTTI_COORD_AUTH"]?.trim() ?? "";
+/** undefined: the variable is empty or not set. */
+function loginIn(variable: string): ConnectOptions["sasl"] {
+  const login = process.env[variable]?.trim() ?? "";
   if (login === "") return undefined;
-  if (!login.includes(":")) throw new CoordError("invalid-options", "TUTTI_COORD_AUTH must be user:password");
-  return `digest:${login}`;
+  const colon = login.indexOf(":");
+  if (colon < 1) throw new CoordError("invalid-options", `${variable} must be user:password`);
+  return { user: login.slice(0, colon), password: login.slice(colon + 1) };
+}
+
+/** Returns the login in `TUTTI_COORD_AUTH` in the form of `--auth`. undefined: there is none. */
+export function authOfEnvironment(): string | undefined {
+  const login = loginIn("TUTTI_COORD_AUTH");
+  return login && `digest:${login.user}:${login.password}`;
 }
 
 export async function connectOptionsOf(args: CommandArguments): Promise<ConnectOptions> {
   const tls = await tlsOf(args);
+  const sasl = args.text("directory") === undefined ? loginIn("TUTTI_COORD_SASL") : undefined;
   const logins = args.texts("auth").length > 0 ? args.texts("auth") : [authOfEnvironment() ?? []].flat();
   const auth = logins.map((text) => {
     const colon = text.indexOf(":");
@@ -53,6 +61,7 @@ export async function connectOptionsOf(args: CommandArguments): Promise<ConnectO
     connectTimeoutMs: args.number("timeout-ms", 1) ?? timeoutMsDefault,
     allowReadOnly: args.has("read-only"),
     auth,
+    ...(sasl && { sasl }),
     ...(tls === undefined ? {} : { tls }),
   };
 }

@@ -49,6 +49,7 @@ async function runServe(given: readonly string[]): Promise<number> {
       port: { type: "string" },
       host: { type: "string" },
       protocol: { type: "string" },
+      "network-trusted": { type: "boolean" },
       "log-level": { type: "string" },
       "log-format": { type: "string" },
       help: { type: "boolean" },

@@ -11,6 +11,7 @@ import type { ServerOptions } from "../server/shared/server-options.ts";
 import type { ServerCertificates, ServerTls } from "../server/shared/server-tls.ts";
 import { parseZooCfg, type ZooCfg } from "../server/zoo-cfg/zoo-cfg.ts";
 import type { SecurePart, TlsFiles } from "../server/zoo-cfg/zoo-cfg-tls.ts";
+import { chooseHosts } from "./choose-hosts.ts";
 
 /** A server's configuration from `zoo.cfg` and the environment. */
 export type Configured =
@@ -22,6 +23,8 @@ interface ConfiguredBase {
   readonly ignored: readonly string[];
   /** Known settings that have no effect in this configuration, each with the reason. */
   readonly unused: readonly string[];
+  /** The ports that serve only loopback, because they have no address and no login. */
+  readonly closedPorts: readonly string[];
   /** `dataDir` as in the file. The data may lie in a folder below it. */
   readonly zooDataDir: string;
   /** ZooKeeper's `dataLogDir`; undefined: the same as `dataDir`. */
@@ -115,8 +118,13 @@ async function linkSecurityOf(
  * Reads a `zoo.cfg` and the files that it refers to: the dynamic configuration, the secret, the certificates, and
  * `myid` in the data directory. `ZK_JAAS_CONFIG` names a file with SASL users.
  */
-export async function readConfig(path: string, environment: NodeJS.ProcessEnv): Promise<Configured> {
-  const { config, resolvePath } = await readZooCfg(path, environment);
+export async function readConfig(
+  path: string,
+  environment: NodeJS.ProcessEnv,
+  { isNetworkTrusted = false }: Pick<ServerOptions, "isNetworkTrusted"> = {},
+): Promise<Configured> {
+  const { config: given, resolvePath } = await readZooCfg(path, environment);
+  const config = isNetworkTrusted ? { ...given, options: { ...given.options, isNetworkTrusted } } : given;
   const { dataLogDir } = config;
   const dataDir = await locateConfiguredData(config.options.dataDir, dataLogDir);
   const { ignored, unused, secure } = config;
@@ -136,12 +144,16 @@ export async function readConfig(path: string, environment: NodeJS.ProcessEnv): 
   const base = { ignored, unused, certificates, dataLogDir, zooDataDir: config.options.dataDir };
   if (isOfEnsemble) {
     const options = { ...(await memberOptionsOf(config, dataDir, resolvePath)), saslUsers, ...tls };
-    return { ...base, kind: "member", options, servers: config.servers };
+    const { hosts, closedPorts } = chooseHosts(options, config.servers);
+    return { ...base, closedPorts, kind: "member", options: { ...options, ...hosts }, servers: config.servers };
   }
   const [own] = config.servers.values();
   const port = config.options.port ?? own?.clientPort;
-  const options = { ...config.options, ...(port !== undefined && { port }), dataDir, saslUsers, ...tls };
-  return { ...base, kind: "alone", options };
+  const host = config.options.host ?? own?.clientHost;
+  const address = { ...(port !== undefined && { port }), ...(host !== undefined && { host }) };
+  const options = { ...config.options, ...address, dataDir, saslUsers, ...tls };
+  const { hosts, closedPorts } = chooseHosts(options, config.servers);
+  return { ...base, closedPorts, kind: "alone", options: { ...options, ...hosts } };
 }
 
 /** As in ZooKeeper, a single `server.N` line without `myid` means a standalone server. HBase writes such files. */
@@ -227,8 +239,6 @@ async function memberOptionsOf(
     id,
     servers,
     dataDir,
-    // ZooKeeper does not authenticate its links either. `serve` prints a warning.
-    isNetworkTrusted: true,
     ...(listensOnAll && { listenHost: "0.0.0.0" }),
     ...(await linkSecurityOf(config, resolvePath)),
   };

@@ -40,7 +40,8 @@ const commonHelp = `  --server HOSTS       host:port,host:port/chroot; default $
   --directory DIR      use the tree of a shared directory instead of a server
   --json               print the result as JSON; 64-bit values are strings
   --auth SCHEME:ID     credentials, such as digest:user:password; can be repeated.
-                       Default: user:password in TUTTI_COORD_AUTH, which other users cannot see
+                       Default: user:password in TUTTI_COORD_AUTH, which other users cannot see.
+                       TUTTI_COORD_SASL has user:password for SASL
   --timeout-ms N       maximum time to connect, default ${timeoutMsDefault}
   --read-only          also accept a read-only server
   --tls                use TLS, and trust the authorities of Node.js

@@ -1,15 +1,18 @@
 import { startWhenResolved, startWithSpace } from "@tutti/consensus";
-import { formatAddress } from "@tutti/stdx";
+import { formatAddress, isLoopback } from "@tutti/stdx";
+import { makePrivateDirectory } from "@tutti/stdx/files";
 import type { AuditEntry } from "../ports/server-event.ts";
 import type { Logger } from "../ports/logger.ts";
 import { checkNoApacheData, locateConfiguredData } from "../server/state/locate-data.ts";
 import { hexOf } from "../server/shared/server-context.ts";
-import { startMember } from "../server/start/start-member.ts";
+import { type MemberOptions, startMember } from "../server/start/start-member.ts";
 import type { CoordServer } from "../server/start/start-node.ts";
 import { startServer } from "../server/start/start-server.ts";
 import { boundYoungGeneration, followCertificates, shutdownSignal } from "@tutti/stdx/server";
 import { exitCodes } from "./exit-codes.ts";
 import { type Configured, readConfig } from "./read-config.ts";
+import { CoordError } from "../coord-error.ts";
+import { trustLine } from "../server/shared/open-access.ts";
 
 export const serveHelp = `usage: tutti-coord serve [--directory DIR] [--port PORT] [--host ADDRESS] [--protocol NAME]
        tutti-coord serve --config zoo.cfg
@@ -22,6 +25,7 @@ Runs a ZooKeeper server in the foreground until SIGTERM or SIGINT.
   --protocol NAME      zab (default) or paxos
   --config FILE        a zoo.cfg, in place of the flags above. The data is stored in its dataDir. If it has
                        server.N lines, the server joins that ensemble, and dataDir/myid has its number N
+  --network-trusted    admits everyone on an address beyond loopback, which otherwise needs a login
   --log-level LEVEL    least important messages on standard error: debug, info (default), warn or error
   --log-format FORMAT  text (default) or json, one object per line with time, level and message
 `;
@@ -29,11 +33,13 @@ Runs a ZooKeeper server in the foreground until SIGTERM or SIGINT.
 function start(configured: Configured, logger: Logger, signal: AbortSignal): Promise<CoordServer | undefined> {
   if (configured.ignored.length > 0) logger.warn(`ignored settings: ${configured.ignored.join(", ")}`);
   if (configured.unused.length > 0) logger.warn(`settings without effect: ${configured.unused.join("; ")}`);
+  if (configured.closedPorts.length > 0)
+    logger.warn(
+      `only this machine can reach ${configured.closedPorts.join(" and ")}. To serve others, require a login, or add this line to zoo.cfg if the network is trusted: ${trustLine}`,
+    );
   if (configured.kind === "alone")
     return startWithSpace(() => startServer({ ...configured.options, logger, signal }), logger, signal);
-  if ((configured.options.secret ?? configured.options.linkTls) === undefined && configured.servers.size > 1) {
-    logger.warn("links between servers are not authenticated: set tutti.secretFile, or block access to their ports");
-  }
+  checkLinks(configured.options);
   const onLinkProblem = ({
     peer,
     code,
@@ -54,6 +60,16 @@ function start(configured: Configured, logger: Logger, signal: AbortSignal): Pro
   return startWithSpace(() => startWhenResolved(join, logger), logger, signal);
 }
 
+/** Rejects links that would admit strangers. The error of the transport would name options of programs. */
+function checkLinks({ id, servers, listenHost, secret, linkTls, isNetworkTrusted }: MemberOptions): void {
+  const host = listenHost ?? servers.get(id)?.host ?? "";
+  if (isNetworkTrusted === true || (secret ?? linkTls) !== undefined || isLoopback(host)) return;
+  throw new CoordError(
+    "invalid-options",
+    `the port for links on ${host} would admit everyone who reaches it; set tutti.secretFile or sslQuorum. If the network is trusted, add this line to zoo.cfg: ${trustLine}`,
+  );
+}
+
 /** Formats an entry like ZooKeeper's audit log. */
 function auditLine({ sessionId, user, address, operation, path, nodeType, result }: AuditEntry): string {
   const type = nodeType === undefined ? "" : `\tznode_type=${nodeType}`;
@@ -61,7 +77,9 @@ function auditLine({ sessionId, user, address, operation, path, nodeType, result
   return `${client}\toperation=${operation}\tznode=${path}${type}\tresult=${result}`;
 }
 
-type ServeFlags = Readonly<Partial<Record<"config" | "directory" | "port" | "host" | "protocol", string>>>;
+type ServeFlags = Readonly<Partial<Record<"config" | "directory" | "port" | "host" | "protocol", string>>> & {
+  readonly "network-trusted"?: boolean;
+};
 
 /** Throws a TypeError for a wrong command line. */
 async function configure(flags: ServeFlags): Promise<Configured> {
@@ -71,7 +89,8 @@ async function configure(flags: ServeFlags): Promise<Configured> {
     if (flags[name] !== undefined && config !== undefined)
       throw new TypeError(`--${name} cannot be combined with --config; set it in ${config}`);
   }
-  if (config !== undefined) return readConfig(config, process.env);
+  const isNetworkTrusted = flags["network-trusted"] === true;
+  if (config !== undefined) return readConfig(config, process.env, { isNetworkTrusted });
   if (!/^\d+$/.test(port) || Number(port) > 65_535)
     throw new TypeError(`--port must be an integer from 0 to 65535, got ${port}`);
   if (protocol !== "zab" && protocol !== "paxos")
@@ -81,11 +100,13 @@ async function configure(flags: ServeFlags): Promise<Configured> {
     kind: "alone",
     options: {
       host,
+      isNetworkTrusted,
       protocol,
       port: Number(port),
       ...(directory !== undefined && { dataDir: await locateConfiguredData(directory, undefined) }),
     },
     ignored: [],
+    closedPorts: [],
     unused: variables.map((name) => `${name} (it needs --config)`),
     zooDataDir: directory ?? "",
     dataLogDir: undefined,
@@ -98,7 +119,11 @@ export async function serve(flags: ServeFlags, logger: Logger): Promise<number> 
   boundYoungGeneration(32 * 1024 * 1024);
   const configured = await configure(flags);
   if (configured.options.dataDir === undefined) logger.warn("the data is in memory only; --directory DIR keeps it");
-  else await checkNoApacheData(configured.options.dataDir, configured.zooDataDir);
+  else {
+    await checkNoApacheData(configured.options.dataDir, configured.zooDataDir);
+    // The data goes into a folder of this directory. The start reports a directory that cannot be written.
+    await makePrivateDirectory(configured.dataLogDir ?? configured.zooDataDir).catch(() => undefined);
+  }
   const server = await start(configured, logger, shutdownSignal());
   if (server === undefined) return exitCodes.ok;
   const unfollows = (["clients", "admin", "links"] as const).map((port) => {

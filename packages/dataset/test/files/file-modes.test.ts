@@ -1,4 +1,4 @@
-import { chmodSync, readdirSync, statSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdirSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
 import { openWithFolder } from "../open-with-folder.ts";
@@ -38,11 +38,9 @@ describe.skipIf(process.platform === "win32")("modes", () => {
   test("the checkpoint of an RDD is private, and a new output follows the umask", async () => {
     const numbers = tutti.parallelize([1]);
     await numbers.checkpoint(path.join(directory, "cut"));
+    mkdirSync(path.join(directory, "usual"));
     await numbers.saveAsObjectFile(path.join(directory, "saved"));
-    expect([modeOf(directory, "cut"), modeOf(directory, "saved")]).toEqual([
-      "700",
-      (0o777 & ~process.umask()).toString(8),
-    ]);
+    expect([modeOf(directory, "cut"), modeOf(directory, "saved")]).toEqual(["700", modeOf(directory, "usual")]);
   });
 
   test("the checkpoint of a stream is private", async () => {

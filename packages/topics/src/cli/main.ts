@@ -33,8 +33,9 @@ serve runs a server for Kafka's clients in the foreground, until SIGTERM or SIGI
   --log-level LEVEL      debug, info (the default), warn or error
   --log-format FORMAT    text (the default) or json
 
-Without --users-file or --tls-ca, everyone who can reach the port can read and write.
+Beyond loopback, a server needs --users-file, --tls-ca or --network-trusted.
 
+  --network-trusted      lets everyone who can reach the ports read and write
   --users-file FILE      makes clients log in with SASL. Each line is the output of tutti-topics user
   --sasl-mechanisms LIST default PLAIN,SCRAM-SHA-256,SCRAM-SHA-512
   --acls                 denies whatever no ACL allows, except to each --super-user NAME

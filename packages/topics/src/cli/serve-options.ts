@@ -48,6 +48,7 @@ const flags = {
   "join-timeout-ms": { type: "string" },
   "disk-stall-ms": { type: "string" },
   ...securityFlags,
+  "network-trusted": { type: "boolean" },
   acls: { type: "boolean" },
   "super-user": { type: "string", multiple: true },
   "disk-reserve-bytes": { type: "string" },
@@ -80,7 +81,10 @@ function parseServer(text: string): readonly [id: number, server: KafkaMemberSer
 /** Returns the options that both kinds of servers have. */
 function sharedOptions(
   values: Values,
-): Pick<KafkaServerOptions, "tls" | "sasl" | "metrics" | "logger" | "acls" | "diskReserveBytes" | "fetchMemoryBytes"> {
+): Pick<
+  KafkaServerOptions,
+  "tls" | "sasl" | "metrics" | "logger" | "acls" | "isNetworkTrusted" | "diskReserveBytes" | "fetchMemoryBytes"
+> {
   const { "metrics-port": port, "metrics-host": host, "log-level": level, "log-format": format } = values;
   if (port === undefined && host !== undefined) refuse("--metrics-host requires --metrics-port");
   const { acls = false, "super-user": superUsers = [] } = values;
@@ -91,6 +95,7 @@ function sharedOptions(
     values[flag] === undefined ? undefined : numberOf(flag, values[flag]);
   return {
     ...securityOptionsOf(values),
+    ...(values["network-trusted"] === true && { isNetworkTrusted: true }),
     acls: acls ? { superUsers } : undefined,
     diskReserveBytes: bytesOf("disk-reserve-bytes"),
     fetchMemoryBytes: bytesOf("fetch-memory-bytes"),

@@ -37,7 +37,10 @@ export interface KafkaMemberOptions extends EnsembleTiming, SecurityOptions {
   readonly acceptedSecret?: Uint8Array | undefined;
   /** Encrypts the links between the servers, which carry all records. Default: none. */
   readonly linkTls?: TransportTls | undefined;
-  /** Allows links without a secret beyond loopback, or beside authenticated clients. Default false. */
+  /**
+   * Allows clients without a login and links without a secret beyond loopback, and such links beside authenticated
+   * clients. Default false.
+   */
   readonly isNetworkTrusted?: boolean;
   /**
    * Lets a server without data vote at once. Default false: a new ensemble starts when all its servers are reachable

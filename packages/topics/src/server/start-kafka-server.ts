@@ -9,7 +9,7 @@ import { invalidOptions, TopicsError } from "../topics-error.ts";
 import { foreignAclOptions, superUsersOf } from "./access/client-access.ts";
 import type { ConnectionOptions } from "./connection.ts";
 import { FetchBudget } from "./fetch-budget.ts";
-import { listenForClients, loadSecurity, securityOptionNames } from "./listen-for-clients.ts";
+import { checkAccess, listenForClients, loadSecurity, securityOptionNames } from "./listen-for-clients.ts";
 import { checkMetricsOptions, type MetricsOptions, type Monitoring, openMonitoring } from "./monitoring.ts";
 import { RequestLatencies } from "./request-latencies.ts";
 import type { SecurityOptions, ServerSasl, ServerTls } from "./security/security-options.ts";
@@ -24,6 +24,11 @@ export interface KafkaServerOptions extends TopicsOptions, SecurityOptions {
   readonly port?: number;
   /** Address to bind, default 127.0.0.1. Another address causes a warning unless clients are authenticated. */
   readonly host?: string;
+  /**
+   * Allows a `host` beyond loopback without `sasl` or client certificates. Everyone who can reach it can then read,
+   * write and delete all topics. Default false.
+   */
+  readonly isNetworkTrusted?: boolean;
   /**
    * Address that clients are told to connect to, such as `queue.internal:9092`. Default: the one that they have
    * connected to. Kafka's `advertised.listeners`.
@@ -72,6 +77,7 @@ export const serverOptionNames: OptionNames<KafkaServerOptions> = {
   topics: true,
   port: kinds.port,
   host: true,
+  isNetworkTrusted: kinds.flag,
   advertisedAddress: true,
   partitionsOfNewTopics: kinds.count(0, Infinity),
 };
@@ -123,6 +129,7 @@ export async function startInterceptedServer(
   const advertised = advertisedAddress === undefined ? undefined : parseAdvertised(advertisedAddress);
   const logger = resolveLogger(options);
   const security = await loadSecurity(options);
+  checkAccess(host, security, options.isNetworkTrusted);
   const topics = options.topics ?? (await openCheckedTopics(options));
   const node = { ...singleNode(brokerOf(topics), options, advertised), fetchWaitMsMax };
   const closeTopics = async (): Promise<void> => {

@@ -191,13 +191,14 @@ test.each<[object, string]>([
   await expect(startKafkaServer(options)).rejects.toThrow(message);
 });
 
-test("an address beyond loopback causes one warning, unless clients are authenticated", async () => {
+test("an address beyond loopback needs a login or a trusted network", async () => {
   const warningsOf = async (options: KafkaServerOptions): Promise<readonly string[]> => {
     const warnings: string[] = [];
     await (await startKafkaServer({ ...options, host: "0.0.0.0", onWarning: (one) => warnings.push(one) })).close();
     return warnings;
   };
-  expect(await warningsOf({})).toEqual([expect.stringContaining("clients are not authenticated")]);
+  await expect(warningsOf({})).rejects.toThrow(/would admit everyone.*isNetworkTrusted/);
+  expect(await warningsOf({ isNetworkTrusted: true })).toEqual([]);
   expect(await warningsOf({ sasl })).toEqual([expect.stringContaining("PLAIN sends passwords")]);
   expect(await warningsOf({ sasl: { ...sasl, mechanisms: ["SCRAM-SHA-256"] } })).toEqual([]);
 });

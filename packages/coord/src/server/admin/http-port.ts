@@ -1,5 +1,6 @@
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import { createServer as createSecureServer, Server as SecureServer } from "node:https";
+import { isLoopback, problemOfHostHeader } from "@tutti/stdx";
 import { listen } from "../shared/listen.ts";
 import type { ServerAddress } from "../network/client-port.ts";
 import { prometheusText } from "../operating/metrics.ts";
@@ -20,6 +21,8 @@ export interface PageRequest {
   readonly path: string;
   readonly query: URLSearchParams;
   readonly authorization: string | undefined;
+  /** The `Host` header. */
+  readonly host: string | undefined;
   /** Aborts when the client disconnects. */
   readonly signal: AbortSignal;
 }
@@ -69,6 +72,15 @@ export function adminPages(context: () => ServerContext): HttpPages {
   };
 }
 
+/** Protects the pages of a port on loopback against websites. With TLS, the certificate does that. */
+export function withHostCheck({ host = "127.0.0.1", tls }: HttpPortOptions, pages: HttpPages): HttpPages {
+  if (tls !== undefined || !isLoopback(host)) return pages;
+  return (request) => {
+    const problem = problemOfHostHeader(request.host);
+    return problem === undefined ? pages(request) : { status: 403, type: "text/plain", body: `${problem}\n` };
+  };
+}
+
 function healthPage(context: ServerContext): HttpPage {
   const problem = healthProblemOf(context);
   return { status: problem === undefined ? 200 : 503, type: "text/plain", body: `${problem ?? "ok"}\n` };
@@ -90,9 +102,9 @@ async function respond(request: IncomingMessage, response: ServerResponse, pages
   }
   const closed = new AbortController();
   response.once("close", () => closed.abort());
-  const { authorization } = request.headers;
+  const { authorization, host } = request.headers;
   const [path = "/", search] = url.split("?");
-  const page = await pages({ path, query: new URLSearchParams(search), authorization, signal: closed.signal });
+  const page = await pages({ path, query: new URLSearchParams(search), authorization, host, signal: closed.signal });
   if (page === undefined) {
     response.writeHead(404).end();
     return;

@@ -1,5 +1,5 @@
 import type { Pipeline } from "../../pipeline/pipeline.ts";
-import { adminPages, type HttpPort, metricsPages, openHttpPort } from "../admin/http-port.ts";
+import { adminPages, type HttpPort, metricsPages, openHttpPort, withHostCheck } from "../admin/http-port.ts";
 import {
   type ClientPort,
   createAdmission,
@@ -43,7 +43,8 @@ export async function openPorts(
     return {
       plain: tls?.isOnly === true ? undefined : await keep(openClientPort(client)),
       secure: tls === undefined ? undefined : await keep(openSecurePort(client, tls)),
-      admin: admin === undefined ? undefined : await keep(openHttpPort(admin, adminPages(context))),
+      admin:
+        admin === undefined ? undefined : await keep(openHttpPort(admin, withHostCheck(admin, adminPages(context)))),
       metrics: metrics === undefined ? undefined : await keep(openHttpPort(metrics, metricsPages(context))),
       close,
     };

@@ -7,16 +7,22 @@ import { type FourLetterWord, fourLetterWords } from "../../protocol/four-letter
 import type { Logger } from "../../ports/logger.ts";
 import type { TokenBucketOptions } from "../../core/token-bucket.ts";
 import { checkCertificates, type ServerCertificates, type ServerTls, type TlsPolicy } from "./server-tls.ts";
+import { problemsOfAccess } from "./open-access.ts";
 
 /** Options of a server. All are optional. */
 export interface ServerOptions extends EnsembleTiming {
   /** Port for clients; 0, the default, takes a free one. ZooKeeper's `clientPort`. */
   readonly port?: number;
   /**
-   * Address to bind, default 127.0.0.1. With another address, everyone who can reach it can connect. ZooKeeper's
-   * `clientPortAddress`.
+   * Address to bind, default 127.0.0.1. Beyond loopback, it needs `requiredSchemes: ["sasl"]` or `isNetworkTrusted`.
+   * ZooKeeper's `clientPortAddress`.
    */
   readonly host?: string;
+  /**
+   * Allows ports beyond loopback without a login, and links without a secret. Everyone who can reach them can then read
+   * and change the data. Default false. In a `zoo.cfg`: `tutti.networkTrusted`.
+   */
+  readonly isNetworkTrusted?: boolean;
   /** Length of a tick in ms, default 2000. Use at least 50. ZooKeeper's `tickTime`. */
   readonly tickTimeMs?: number;
   /** Minimum session timeout, default 2 ticks. Shorter requests are raised to it. ZooKeeper's `minSessionTimeout`. */
@@ -107,8 +113,8 @@ export interface ServerOptions extends EnsembleTiming {
   /** Receives log messages. Default none. */
   readonly logger?: Logger;
   /**
-   * Port for ZooKeeper's AdminServer, `/commands` and `/commands/<name>`. It has no authentication, except for
-   * snapshots. Default none.
+   * Port for ZooKeeper's AdminServer, `/commands` and `/commands/<name>`. Beyond loopback, it needs
+   * `tls.needClientAuth` or `isNetworkTrusted`. Default none.
    */
   readonly admin?: HttpPortOptions;
   /** Port for `/metrics` in the Prometheus text format, default none. */
@@ -274,6 +280,7 @@ export function resolveServerOptions(options: ServerOptions): ResolvedOptions {
   const resolved: ResolvedOptions = {
     port: options.port ?? 0,
     host: options.host ?? "127.0.0.1",
+    isNetworkTrusted: options.isNetworkTrusted ?? false,
     tickTimeMs,
     sessionTimeoutMsMin: options.sessionTimeoutMsMin ?? 2 * tickTimeMs,
     sessionTimeoutMsMax: options.sessionTimeoutMsMax ?? 20 * tickTimeMs,
@@ -298,7 +305,7 @@ export function resolveServerOptions(options: ServerOptions): ResolvedOptions {
     digestEnabled: options.digestEnabled ?? true,
     digestAlgorithm: options.digestAlgorithm ?? "sha1",
     ensembleNames: new Set(options.ensembleNames),
-    tls: options.tls,
+    tls: options.tls && { ...options.tls, isOnly: options.tls.isOnly ?? options.port === undefined },
     saslUsers: new Map(Object.entries(options.saslUsers ?? {})),
     dataDir: options.dataDir,
     protocol: options.protocol ?? "zab",
@@ -319,6 +326,8 @@ export function resolveServerOptions(options: ServerOptions): ResolvedOptions {
   if (problems.length > 0) throw new CoordError("invalid-options", problems.join("; "));
   if (resolved.tls !== undefined) checkCertificates(resolved.tls);
   if (resolved.admin?.tls !== undefined) checkCertificates(resolved.admin.tls);
+  const [problem] = problemsOfAccess(resolved);
+  if (problem !== undefined) throw new CoordError("invalid-options", problem);
   return resolved;
 }
 
@@ -365,6 +374,7 @@ const serverNames: OptionNames<ServerOptions> = {
   enforceQuota: kinds.flag,
   extendedTypesEnabled: kinds.flag,
   readOnlyMode: kinds.flag,
+  isNetworkTrusted: kinds.flag,
   reconfigEnabled: kinds.flag,
   signal: kinds.signal,
   logger: kinds.logger,

@@ -29,7 +29,7 @@ export interface ServerTls extends ServerCertificates, TlsPolicy {
    * The subject of the certificate is the client's `x509` id in ACLs.
    */
   readonly clientAuth?: "none" | "want" | "need";
-  /** True to open no plain port. Default false. */
+  /** True to open no plain port. Default: true, unless the server has the option `port`. */
   readonly isOnly?: boolean;
 }
 

@@ -151,12 +151,19 @@ class EmbeddedServer implements EnsembleServer {
   async restart(): Promise<void> {
     if (this.#server !== undefined) return;
     const { options, ...membership } = this.#parts;
-    const resolved = resolveServerOptions({ ...options, port: this.#port });
+    const resolved = resolveServerOptions({ ...options, port: this.#port, ...this.#securePort() });
     const onReplica = (replica: Replica): void => void (this.#replica = replica);
     const server = await startDurableNode(resolved, (start) => start({ ...membership, onReplica, bootstrap: false }));
     this.#server = server;
     this.#port = server.address.port;
     this.connectString = server.connectString;
+  }
+
+  /** Without a plain port, clients know the address of the TLS port, so a restart keeps that one. */
+  #securePort(): Pick<ServerOptions, "tls"> {
+    const { tls } = this.#parts.options;
+    if (tls === undefined || tls.isOnly === false) return {};
+    return { tls: { ...tls, isOnly: true, port: this.#port === 0 ? (tls.port ?? 0) : this.#port } };
   }
 
   async stop(): Promise<void> {

@@ -52,8 +52,6 @@ export interface MemberOptions extends ServerOptions {
   readonly acceptedSecret?: Uint8Array | undefined;
   /** Encrypts and authenticates the links between the servers. ZooKeeper's `sslQuorum`. Default: none. */
   readonly linkTls?: TransportTls | undefined;
-  /** Allows links beyond loopback without a secret. Default false. */
-  readonly isNetworkTrusted?: boolean;
   /**
    * Lets a server without data vote at once. Default false: a new ensemble starts when all its servers are reachable
    * and empty, and a server that lost its data gets no vote until it is in sync.
@@ -74,7 +72,6 @@ const memberNames: OptionNames<Omit<MemberOptions, keyof ServerOptions>> = {
   secret: true,
   acceptedSecret: true,
   linkTls: true,
-  isNetworkTrusted: kinds.flag,
   bootstrap: kinds.flag,
   onLinkProblem: kinds.callback,
 };

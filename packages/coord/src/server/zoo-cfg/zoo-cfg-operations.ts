@@ -37,6 +37,7 @@ export function operationsOf(given: ReadonlyMap<string, string>): Partial<Server
   };
   const enabled = given.get("admin.enableServer");
   const hasAdmin = !isOff(enabled) && (enabled !== undefined || given.has("admin.serverPort"));
+  const adminHost = hasAdmin ? given.get("admin.serverAddress") : undefined;
   // ZooKeeper's other providers open no port.
   const provider =
     given.get("metricsProvider.className") ?? (given.has("metricsProvider.httpPort") ? "Prometheus" : "");
@@ -44,7 +45,10 @@ export function operationsOf(given: ReadonlyMap<string, string>): Partial<Server
   const tokensMax = first(["connection_throttle_tokens", "connectionMaxTokens", "connectionThrottleTokens"], 0);
   return {
     ...(hasAdmin && {
-      admin: { port: number("admin.serverPort", adminPortDefault), host: given.get("admin.serverAddress") ?? anyHost },
+      admin: {
+        port: number("admin.serverPort", adminPortDefault),
+        ...(adminHost !== undefined && { host: adminHost }),
+      },
     }),
     ...(hasMetrics && {
       metrics: {

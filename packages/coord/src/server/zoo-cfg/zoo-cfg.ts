@@ -53,6 +53,8 @@ function unsupported(key: string, value: string): string | undefined {
   if (key.startsWith("group.") || key.startsWith("weight.")) return `${key}: hierarchical quorums are not supported`;
   if (key === "tutti.protocol" && value !== "zab" && value !== "paxos")
     return `${key} must be zab or paxos, got ${value}`;
+  if (key === "tutti.networkTrusted" && !/^(true|false)$/i.test(value))
+    return `${key} must be true or false, got ${value}`;
   if (key === "forceSync" && value.toLowerCase() === "no") return "forceSync=no: writes are always synced to disk";
   if (key === "quorum.auth.enableSasl" && isOn) return "quorum.auth.enableSasl: use tutti.secretFile between servers";
   if (/^ssl\.(quorum\.)?(keyStore|trustStore)\.type$/i.test(key) && value.toUpperCase() !== "PEM") {
@@ -102,6 +104,7 @@ const settings: ReadonlyMap<string, Setting> = new Map<string, Setting>([
   ["fsync.warningthresholdms", number("slowDiskMs")],
   ["tutti.diskStallMs", number("diskStallMs")],
   ["tutti.protocol", (value, options) => (options["protocol"] = value)],
+  ["tutti.networkTrusted", flag("isNetworkTrusted")],
   ["audit.enable", flag("audit")],
   ["4lw.commands.whitelist", words],
   ["snapCount", number("snapshotTxns")],
@@ -125,8 +128,6 @@ const pathKeys: ReadonlySet<string> = new Set([
   "tutti.acceptedSecretFile",
 ]);
 
-/** All addresses of both versions, as Java binds without an address. */
-const anyHost = "::";
 /** ZooKeeper's default. It differs from that of `startServer`. */
 const tickTimeMsDefault = 3000;
 
@@ -184,7 +185,7 @@ function unusedOf(
  * `invalid-options` error that names all problems.
  */
 export function parseZooCfg(text: string, properties: Readonly<Record<string, string>> = {}): ZooCfg {
-  const options: Record<string, unknown> = { host: anyHost, tickTimeMs: tickTimeMsDefault };
+  const options: Record<string, unknown> = { tickTimeMs: tickTimeMsDefault };
   const servers = new Map<number, ServerSpec>();
   const problems: string[] = [];
   const secureGiven = new GivenSettings();

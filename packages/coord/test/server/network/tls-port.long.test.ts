@@ -40,7 +40,7 @@ describe.skipIf(!hasOpenssl)("a server with a TLS port", () => {
     const own = makeCertificate();
     const ann = makeCertificate("/C=DE/O=Works, Inc/CN=ann");
     const root = makeCertificate("/CN=root");
-    const server = await start({ tls: { ...own, ca: [ann.cert, root.cert] }, superSubject: "CN=root" });
+    const server = await start({ port: 0, tls: { ...own, ca: [ann.cert, root.cert] }, superSubject: "CN=root" });
     const asAnn = await open(secureAddressOf(server), { ca: own.cert, ...ann });
     const subject = String.raw`CN=ann,O=Works\, Inc,C=DE`;
     expect((await asAnn.whoAmI()).map(({ authScheme, user }) => `${authScheme} ${user}`)).toContain(`x509 ${subject}`);

@@ -213,7 +213,7 @@ connectionThrottleTokens=5\nconnectionThrottleFillTime=10\naudit.enable=true\nre
     audit: true,
     readOnlyMode: true,
   });
-  expect(parseZooCfg(`${base}admin.enableServer=true`).options.admin).toEqual({ port: 8080, host: "0.0.0.0" });
+  expect(parseZooCfg(`${base}admin.enableServer=true`).options.admin).toEqual({ port: 8080 });
   expect(parseZooCfg(`${base}admin.enableServer=false\nadmin.serverPort=1`).options.admin).toBeUndefined();
   expect(parseZooCfg(base).options.admin).toBeUndefined();
 });

@@ -29,7 +29,6 @@ describe("a zoo.cfg", () => {
     expect(config.options).toMatchObject({
       tickTimeMs: 2000,
       port: 2181,
-      host: "::",
       connectionsPerAddressMax: 60,
     });
     const ports = { port: 2888, electionPort: 3888 };
@@ -131,8 +130,8 @@ describe("a zoo.cfg is read as ZooKeeper reads it", () => {
     expect(options).toMatchObject({ dataDir: "C:\\zoo\u00e9", port: 2181 });
   });
 
-  test("with ZooKeeper's defaults: 3 s for a tick, and all addresses of both versions", () => {
-    expect(optionsOf("")).toMatchObject({ tickTimeMs: 3000, host: "::" });
+  test("with ZooKeeper's default of 3 s for a tick", () => {
+    expect(optionsOf("")).toMatchObject({ tickTimeMs: 3000 });
   });
 
   test("with an observer in capitals, and throttle keys by their real names", () => {
