@@ -29,9 +29,12 @@ const lazyAcorn: Plugin = {
   },
 };
 
+/** No thread loads the plain name. `checkModuleFile` looks for it, to tell another build from a bundle. */
+const pinThreadWorker: Plugin = pinEntry("thread-worker", () => "export {};");
+
 export default packageConfig({
   entry: { ...imported, ...started },
-  esbuildPlugins: [inlinePage, lazyAcorn, joinChunks(), pinEntry("thread-worker"), lateFiles({})],
+  esbuildPlugins: [inlinePage, lazyAcorn, joinChunks(), pinThreadWorker, lateFiles({})],
   // As a dependency, every thread would load it. Its licence is in NOTICE.
   bundled: [/^eventemitter3$/],
 });

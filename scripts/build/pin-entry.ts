@@ -7,9 +7,9 @@ import { outputFile } from "./late-files.ts";
  * Puts a hash into the name of an entry that threads load by `urlBeside`, so that a running program cannot load the entry of another
  * build. The entry names its hashed chunks, so the hash covers all its code. Must precede `lateFiles`, which counts bytes.
  *
- * @param plainText Returns the code that stays under the plain name. undefined: no file has that name.
+ * @param plainText Returns the code that stays under the plain name.
  */
-export function pinEntry(name: string, plainText?: (pinnedFile: string) => string): Plugin {
+export function pinEntry(name: string, plainText: (pinnedFile: string) => string): Plugin {
   return {
     name: "pin-entry",
     setup(build) {
@@ -25,7 +25,7 @@ export function pinEntry(name: string, plainText?: (pinnedFile: string) => strin
         const plainPath = entry.path;
         for (const file of outputFiles.filter((one) => one.path.startsWith(plainPath)))
           file.path = path.join(path.dirname(plainPath), path.basename(file.path).replace(name, pinned));
-        if (plainText !== undefined) outputFiles.push(outputFile(plainPath, `${plainText(`${pinned}.js`)}\n`));
+        outputFiles.push(outputFile(plainPath, `${plainText(`${pinned}.js`)}\n`));
       });
     },
   };
