@@ -34,6 +34,8 @@ const helperForms: Readonly<Record<string, string>> = {
   Column: "Column<$0>",
   ColumnOrName: "Column<$0> | string",
   EitherNull: "",
+  GuessedFrom: "$1",
+  GuessedFromOperands: "$1",
   Item: "keyof $0 | Column | ((c: Columns<$0>) => Column)",
   Like: "$0",
   MapColumn: "Column<Map<$0, $1>> | string",

@@ -214,7 +214,7 @@ export class DStream<T> {
   }
 
   /**
-   * Returns the elements of the last `lengthMs`, every `slideMs`. Both should be multiples of this stream's slide,
+   * Returns the elements of the last `lengthMs`, every `slideMs`. Both must be multiples of this stream's slide,
    * which is the default of `slideMs`. The first windows are shorter. Each row is computed once.
    */
   window(lengthMs: number, slideMs?: number): DStream<T> {

@@ -1,4 +1,3 @@
-import { isAsyncFunction } from "node:util/types";
 import type { AnyFunction } from "@tutti/runtime";
 import { linkSignals } from "@tutti/stdx";
 import { checkMethods } from "../base/call-checks.ts";
@@ -369,9 +368,8 @@ class FrameHandle extends FrameActions implements Methods {
   #withBatches(step: BatchesStep, struct: Struct<unknown>): FrameHandle {
     const { fn, batchSize } = step;
     const { host } = this.session;
-    // Released programs, which have neither, rely on the order of the rows. Spark applies `repartition` itself.
-    const followsLayout = (batchSize !== undefined || isAsyncFunction(fn)) && host.isOnSpark !== true;
-    const { lineage } = checkRdd("mapBatches", followsLayout ? this.rdd : this.rows("rows"));
+    // Spark applies `repartition` itself.
+    const { lineage } = checkRdd("mapBatches", host.isOnSpark === true ? this.rows("rows") : this.rdd);
     const made = frameOfRdd(
       this.session,
       host.createRdd({ kind: "mapBatches", input: lineage, fn, batchSize, schema: struct?.schema }),

@@ -421,7 +421,6 @@ test("views are found by name in any case, and can be dropped", async () => {
   sales.createOrReplaceTempView("Sales");
   expect(await tutti.sql`select count(*) as n from sales`.first()).toEqual({ n: 5n });
   expect(await tutti.table("SALES").count()).toBe(5);
-  // oxlint-disable-next-line typescript/no-deprecated -- Released programs call it.
   expect(tutti.catalog.listTables()).toEqual(["Sales"]);
   expect(tutti.catalog.dropTempView("sales")).toBe(true);
   expect(() => tutti.table("sales")).toThrow(/\[unknown-table\]/);

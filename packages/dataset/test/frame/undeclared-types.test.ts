@@ -1,6 +1,19 @@
 // The compiler checks the types in these tests, and the queries show the values that the types must allow.
 import { afterAll, expect, expectTypeOf, test } from "vitest";
-import { avg, coalesce, col, createContext, max, namedStruct, struct, sum, t, upper, when } from "../../src/index.ts";
+import {
+  avg,
+  coalesce,
+  col,
+  createContext,
+  ifNull,
+  max,
+  namedStruct,
+  struct,
+  sum,
+  t,
+  upper,
+  when,
+} from "../../src/index.ts";
 import type { Column, Columns, DataFrame, RowInput, Timestamp } from "../../src/index.ts";
 
 const tutti = createContext({ threads: 0 });
@@ -14,30 +27,31 @@ type TypedNames<R> = { [K in keyof R]: 0 extends 1 & R[K] ? never : K }[keyof R]
 test("aggregates of an undeclared column are any", async () => {
   const totals = file.agg(() => ({
     sum: sum(qty),
-    avg: avg(qty),
+    named: sum("qty"),
+    avg: avg("qty"),
     max: max(qty),
-    next: max(qty.plus(1)),
+    twice: sum("qty").times(2),
   }));
   const rows = await totals.collect();
   const json = await totals.collectJson();
   expectTypeOf<TypedNames<(typeof rows)[number]>>().toBeNever();
   expectTypeOf<TypedNames<(typeof json)[number]>>().toBeNever();
-  expect(rows).toEqual([{ sum: 1n, avg: 1, max: 1n, next: 2n }]);
-  expect(await totals.filter((c) => c.sum.gt(0)).count()).toBe(1);
+  expect(rows).toEqual([{ sum: 1n, named: 1n, avg: 1, max: 1n, twice: 2n }]);
+  expect(await totals.filter((c) => c.sum.gt(0).and(c.named.gt(0))).count()).toBe(1);
 });
 
-test("results that earlier releases declare as numbers stay numbers, so that callbacks on them compile", async () => {
-  const weight = col("weight");
+test("a number beside an undeclared column does not decide the type", async () => {
   const rows = await file
-    .agg(() => ({
-      sum: sum("weight"),
-      avg: avg("weight"),
-      coalesce: max(coalesce(weight, 0)),
-      when: max(when(qty.lt(0), null).otherwise(2.5)),
-    }))
+    .select(
+      qty.plus(1).as("plus"),
+      coalesce(qty, 0).as("coalesce"),
+      ifNull(qty, 0).as("ifNull"),
+      when(qty.gt(0), qty).otherwise(0).as("when"),
+      when(qty.gt(0), 0).otherwise(qty).as("otherwise"),
+    )
     .collect();
-  const digits = Object.values(rows[0]!).map((value) => value?.toFixed(1).replace(/\d$/, (last) => `${last}0`));
-  expect(digits).toEqual(["2.50", "2.50", "2.50", "2.50"]);
+  expectTypeOf<TypedNames<(typeof rows)[number]>>().toBeNever();
+  expect(rows).toEqual([{ plus: 2n, coalesce: 1n, ifNull: 1n, when: 1n, otherwise: 0n }]);
 });
 
 test("such a result is also any within a struct", async () => {

@@ -83,11 +83,10 @@ test("lookups find tables, columns and databases after the commands so far", asy
   await expect(catalog.hasTable("visits")).rejects.toThrow("an earlier statement failed");
 });
 
-test("the synchronous lookups warn that they know no tables", async () => {
-  const { catalog } = openWarehouse().tutti;
-  // oxlint-disable-next-line typescript/no-deprecated -- Released programs call it.
-  const lookUp = async (): Promise<unknown> => [catalog.tableExists("visits"), catalog.listTables()];
-  const { result, warnings } = await collectWarnings(lookUp);
-  expect(result).toEqual([false, []]);
-  expect(warnings.join()).toMatch(/hasTable.*tables\(\)/);
+test("the synchronous lookups find views, and fail with a remedy instead of missing a table", () => {
+  const { tutti } = openWarehouse();
+  tutti.rangeFrame(1).createOrReplaceTempView("one");
+  expect(tutti.catalog.tableExists("one")).toBe(true);
+  expect(() => tutti.catalog.tableExists("visits")).toThrow("use await catalog.hasTable(name)");
+  expect(() => tutti.catalog.listTables()).toThrow("use await catalog.tables()");
 });

@@ -77,6 +77,21 @@ export type NullIn<V> = [V] extends [never] ? null : null extends V ? null : nev
 /** `never` for `any`. It keeps an argument of that type from choosing a new overload, which would change the result. */
 export type UnlessAny<T> = 0 extends 1 & T ? never : unknown;
 
+/** Marks a numeric type that depends on an undeclared column. It is no symbol, so that declarations can spell it. */
+type Guessed = { readonly "~guessed": true };
+
+/**
+ * Adds a marked copy of the numeric result `R` if the operand type `V` is unknown. Expressions treat the union as `R`,
+ * and rows have `any`. A column of `any` would forget whether it can be NULL.
+ */
+export type GuessedFrom<V, R> = R | GuessOf<V, R>;
+
+type GuessOf<V, R> = [V] extends [null] ? Marked<R> : V extends Guessed ? Marked<R> : never;
+type Marked<R> = R extends Numeric ? R & Guessed : never;
+
+/** Like {@link GuessedFrom}, for a union `B` of columns and literals. */
+export type GuessedFromOperands<B, R> = R | (B extends Valued<infer W> ? GuessOf<W, R> : never);
+
 /** A value that is computed from an undeclared column. */
 // oxlint-disable-next-line typescript/no-explicit-any -- `unknown` would reject programs that know the type of the value.
 export type Untyped = any;
@@ -192,8 +207,8 @@ export type Arithmetic<V, B> = [V] extends [never]
   : B extends Valued<infer W>
     ? [W] extends [never]
       ? never
-      : Wider<NonNullable<V>, NonNullable<W>> | NullIn<V> | NullIn<W>
-    : WithLiteral<NonNullable<V>, B> | NullIn<V>;
+      : GuessedFrom<V, GuessedFrom<W, Wider<NonNullable<V>, NonNullable<W>>>> | NullIn<V> | NullIn<W>
+    : GuessedFrom<V, WithLiteral<NonNullable<V>, B>> | NullIn<V>;
 
 /** The type of a quotient: a decimal for decimals, otherwise a double. */
 export type Quotient<V, B> = [V] extends [never]
@@ -201,8 +216,8 @@ export type Quotient<V, B> = [V] extends [never]
   : B extends Valued<infer W>
     ? [W] extends [never]
       ? never
-      : QuotientOf<NonNullable<V>, NonNullable<W>> | NullIn<V> | NullIn<W>
-    : QuotientOf<NonNullable<V>, B> | NullIn<V>;
+      : GuessedFrom<V, GuessedFrom<W, QuotientOf<NonNullable<V>, NonNullable<W>>>> | NullIn<V> | NullIn<W>
+    : GuessedFrom<V, QuotientOf<NonNullable<V>, B>> | NullIn<V>;
 
 type QuotientOf<A, B> =
   Wider<A, B extends number ? (IsIntegral<B> extends true ? Int : B) : B> extends Decimal ? Decimal : number;
@@ -238,27 +253,45 @@ type IsIntegral<B extends number> = B extends Int ? true : `${B}` extends `${big
 export type SumOf<V> = [V] extends [never]
   ? never
   : NonNullable<V> extends Int | bigint
-    ? bigint
-    : NonNullable<V> extends Decimal
-      ? Decimal
-      : number;
+    ? GuessedFrom<V, bigint>
+    : AverageOf<V>;
 
-export type AverageOf<V> = [V] extends [never] ? never : NonNullable<V> extends Decimal ? Decimal : number;
+export type AverageOf<V> = [V] extends [never]
+  ? never
+  : NonNullable<V> extends Decimal
+    ? GuessedFrom<V, Decimal>
+    : GuessedFrom<V, number> | GuessOfName<V>;
 
-/** The type of a value in rows. Integers are plain numbers, unknown types are `unknown`, and a bare `null` is `any`. */
+/** For a column that is given by its name, the compiler infers all numeric types. */
+type GuessOfName<V> = Numeric extends V ? Marked<number> : never;
+
+/** The type of a value in rows. Integers are plain numbers, unknown types are `unknown`, and guesses are `any`. */
 export type Plain<V> = [V] extends [never] ? unknown : PlainValue<V> | IfOnlyNull<V, Untyped>;
 
-type PlainValue<V> = V extends Int
-  ? number
-  : V extends string | number | bigint | boolean | null | undefined | Date | Uint8Array | Decimal | Timestamp | Interval
-    ? V
-    : V extends ReadonlyMap<infer K, infer W>
-      ? ReadonlyMap<PlainValue<K>, PlainValue<W>>
-      : V extends readonly (infer E)[]
-        ? readonly (PlainValue<E> | IfOnlyNull<E, Untyped>)[]
-        : V extends object
-          ? { readonly [K in keyof V]: PlainValue<V[K]> | IfOnlyNull<V[K], Untyped> }
-          : V;
+type PlainValue<V> = V extends Guessed
+  ? Untyped
+  : V extends Int
+    ? number
+    : V extends
+          | string
+          | number
+          | bigint
+          | boolean
+          | null
+          | undefined
+          | Date
+          | Uint8Array
+          | Decimal
+          | Timestamp
+          | Interval
+      ? V
+      : V extends ReadonlyMap<infer K, infer W>
+        ? ReadonlyMap<PlainValue<K>, PlainValue<W>>
+        : V extends readonly (infer E)[]
+          ? readonly (PlainValue<E> | IfOnlyNull<E, Untyped>)[]
+          : V extends object
+            ? { readonly [K in keyof V]: PlainValue<V[K]> | IfOnlyNull<V[K], Untyped> }
+            : V;
 
 /** Rows of a frame. */
 export type RowOf<S> = RowWithin<S, Constraint<S>>;
@@ -365,21 +398,23 @@ export type ChangedStruct<V, K extends string, F> = [V] extends [never]
 /** A value after `collectJson`. */
 export type JsonOf<V> = [V] extends [null] ? Untyped : JsonValue<V>;
 
-type JsonValue<V> = V extends bigint
-  ? number | string
-  : V extends Int
-    ? number
-    : V extends number
-      ? number | null
-      : V extends Date | Timestamp | Decimal | Interval | Uint8Array
-        ? string
-        : V extends ReadonlyMap<unknown, infer W>
-          ? Record<string, JsonOf<W>>
-          : V extends readonly (infer E)[]
-            ? JsonOf<E>[]
-            : V extends object
-              ? { -readonly [K in keyof V]: JsonOf<V[K]> }
-              : V;
+type JsonValue<V> = V extends Guessed
+  ? Untyped
+  : V extends bigint
+    ? number | string
+    : V extends Int
+      ? number
+      : V extends number
+        ? number | null
+        : V extends Date | Timestamp | Decimal | Interval | Uint8Array
+          ? string
+          : V extends ReadonlyMap<unknown, infer W>
+            ? Record<string, JsonOf<W>>
+            : V extends readonly (infer E)[]
+              ? JsonOf<E>[]
+              : V extends object
+                ? { -readonly [K in keyof V]: JsonOf<V[K]> }
+                : V;
 
 /** Column types of rows from the program: numbers are doubles, and dates are instants. */
 export type ShapeOfRows<R> = { readonly [K in keyof R]: Stored<R[K]> };

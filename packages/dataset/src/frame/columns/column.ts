@@ -8,6 +8,8 @@ import type {
   ChangedStruct,
   Difference,
   EitherNull,
+  GuessedFrom,
+  GuessedFromOperands,
   Literal,
   Named,
   NullIn,
@@ -402,7 +404,7 @@ export interface Column<V, N extends string = string> extends Named<V, N> {
   when<B extends Literal | Valued<unknown>>(
     condition: Valued<boolean | null>,
     value: B,
-  ): Column<V | OperandValue<B>, N>;
+  ): Column<GuessedFromOperands<B, V> | GuessedFrom<V, OperandValue<B>>, N>;
   /**
    * After `when(…, …)`: sets the value for all other rows. Default: NULL.
    *
@@ -411,5 +413,7 @@ export interface Column<V, N extends string = string> extends Named<V, N> {
    * @param value A column or a value.
    * @example when(c.x.eq(1), "one").otherwise("many") // x = 1, 2 => "one", "many"
    */
-  otherwise<B extends Literal | Valued<unknown>>(value: B): Column<Exclude<V, null> | OperandValue<B>, N>;
+  otherwise<B extends Literal | Valued<unknown>>(
+    value: B,
+  ): Column<GuessedFromOperands<B, Exclude<V, null>> | GuessedFrom<V, OperandValue<B>>, N>;
 }

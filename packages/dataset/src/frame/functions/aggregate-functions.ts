@@ -30,7 +30,6 @@ export function countDistinct(
  *
  * If the column mixes decimals and integers, as `when(paid, c.price).otherwise(0)` does, the value is a `Decimal`
  * although its declared type is `number`. A cast has the right type: `sum(mixed.cast(t.decimal(10, 2)))`.
- * A column that is given by its name also has the declared type `number`, whatever it holds. Prefer `c.name`.
  * @example sum(c.x) // x = 1, 2, 3 => 6n
  * @spark sum
  */
@@ -62,7 +61,6 @@ export function sumDistinct<V extends Numeric | null>(column: ColumnOrName<V>): 
  *
  * If the column mixes decimals and integers, as `when(paid, c.price).otherwise(0)` does, the value is a `Decimal`
  * although its declared type is `number`. A cast has the right type: `avg(mixed.cast(t.decimal(10, 2)))`.
- * A column that is given by its name also has the declared type `number`, whatever it holds. Prefer `c.name`.
  * @example avg(c.x) // x = 1, 2, 6 => 3
  * @spark avg
  */

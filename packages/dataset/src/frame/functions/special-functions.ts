@@ -1,5 +1,7 @@
 import { checkArguments } from "../../base/call-checks.ts";
 import type {
+  GuessedFrom,
+  GuessedFromOperands,
   Literal,
   Moment,
   NullIn,
@@ -30,7 +32,9 @@ type IfConverted<V> = unknown extends V
  * @example coalesce(c.x, 0) // x = 1, null => 1, 0
  * @spark coalesce
  */
-export function coalesce<const A extends Operands>(...values: A): Column<NonNullable<ValueOf<A>> | AllNull<A>> {
+export function coalesce<const A extends Operands>(
+  ...values: A
+): Column<GuessedFromOperands<A[number], NonNullable<ValueOf<A>>> | AllNull<A>> {
   return callWithNames("coalesce", ...values);
 }
 
@@ -48,7 +52,7 @@ type AllNull<A extends Operands> = A extends readonly [...Operands, infer L]
 export function ifNull<V = never, const B extends Literal | Valued<unknown> = never>(
   value: ColumnOrName<V>,
   other: B,
-): Column<NonNullable<V> | OperandValue<B>> {
+): Column<GuessedFromOperands<B, NonNullable<V>> | GuessedFrom<V, OperandValue<B>>> {
   checkArguments("ifNull", arguments, 2);
   return call("coalesce", columnWithName(value), other);
 }

@@ -172,7 +172,7 @@ export function createFrameWriter(
         try {
           return await writeFrame({ session, plan, state, format }, directory, options ?? {});
         } finally {
-          await refreshCachesOfWrite(session, plan, directory);
+          await refreshCachesOfWrite(session, directory);
         }
       });
   const toStream = (format: FileFormat, options?: WriteOptions) => {

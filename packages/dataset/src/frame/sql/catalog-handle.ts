@@ -33,11 +33,11 @@ export function createCatalog(session: FrameSession): Catalog {
   };
   const databasesIn = async (catalog: Name, options: QueryOptions | undefined): Promise<readonly string[]> =>
     (await show("databases", catalog, options)).map(([name]) => partsOfName(name as string).at(-1) ?? "");
-  const warnOfTables = (method: string, remedy: string): void => {
+  const checkOnlyViews = (method: string, remedy: string): void => {
     if (isOnSpark || sql.hasWarehouse || sql.access.catalog !== undefined)
-      warnOnce(
-        "TUTTI_LIKELY_MISTAKE",
-        `catalog.${method} knows only temporary views, and no tables; use await catalog.${remedy}`,
+      throw new DatasetError(
+        "invalid-argument",
+        `catalog.${method} knows only temporary views, but this context has stored tables; use await catalog.${remedy}`,
       );
   };
   const catalog: Catalog = {
@@ -59,15 +59,13 @@ export function createCatalog(session: FrameSession): Catalog {
       await databasesIn(catalog === undefined ? [] : nameOf("databases", catalog), options),
     columns: async (table, options) =>
       columnsOfDescription(await rowsOf(`DESCRIBE TABLE ${sparkNameText(nameOf("columns", table))}`, options)),
-    // oxlint-disable-next-line typescript/no-deprecated -- Released programs call it.
     listTables() {
-      warnOfTables("listTables", "tables()");
+      checkOnlyViews("listTables", "tables()");
       return Array.from(sql.views.values(), ({ name }) => name).sort();
     },
-    // oxlint-disable-next-line typescript/no-deprecated -- Released programs call it.
     tableExists(name) {
       const isView = sql.views.has(name.toLowerCase());
-      if (!isView) warnOfTables("tableExists", "hasTable(name)");
+      if (!isView) checkOnlyViews("tableExists", "hasTable(name)");
       return isView;
     },
     dropTempView: (name) => sql.views.delete(name.toLowerCase()),

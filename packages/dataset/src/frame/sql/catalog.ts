@@ -39,16 +39,11 @@ export interface Catalog {
   databases(catalog?: string, options?: QueryOptions): Promise<readonly string[]>;
   /** Lists the columns of a table or a view. Spark: `listColumns`. */
   columns(table: string, options?: QueryOptions): Promise<readonly CatalogColumn[]>;
-  /**
-   * Returns the names of the temporary views. It warns if the context can have tables.
-   *
-   * @deprecated It lists no tables. Use `await catalog.tables()`.
-   */
+  /** Returns the names of the temporary views. Throws if the context can have tables: use `await catalog.tables()`. */
   listTables(): readonly string[];
   /**
-   * True if a temporary view has this name. Otherwise it warns if the context can have tables.
-   *
-   * @deprecated It is false for every table. Use `await catalog.hasTable(name)`.
+   * True if a temporary view has this name. Otherwise it throws if the context can have tables: use
+   * `await catalog.hasTable(name)`.
    */
   tableExists(name: string): boolean;
   /** Removes a temporary view. Returns false if it does not exist. */

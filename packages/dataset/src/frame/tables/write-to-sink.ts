@@ -49,7 +49,7 @@ export async function writeToSink(session: FrameSession, plan: PlanNode, call: S
   try {
     return await session.queries.run({ name: "write.to", plan, options: call.options }, write);
   } finally {
-    await refreshCachesOfWrite(session, plan, call.sink?.name);
+    await refreshCachesOfWrite(session, call.sink?.name);
   }
 }
 

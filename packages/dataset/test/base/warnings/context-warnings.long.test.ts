@@ -35,8 +35,6 @@ const causes: [string, WarningCode, (tutti: Context, directory: string) => (outp
       return async () => [await frame.first(), await frame.count().catch(() => 0)];
     },
   ],
-  // oxlint-disable-next-line typescript/no-deprecated -- Released programs call it.
-  ["a lookup", "TUTTI_LIKELY_MISTAKE", (tutti) => () => tutti.catalog.tableExists("t")],
   ["a dialect", "TUTTI_PORTABILITY", (tutti) => written(tutti.sql`select concat('a', null) as x, log(10) as y`)],
   [
     "a record of Kafka",

@@ -74,7 +74,6 @@ test("an error names the option only if the text is valid Spark SQL", async () =
     tutti.sql`create temporary view made as select 1`,
   ])
     await expect(frame.collect()).rejects.toThrow(/^.*sqlDialect: "spark"/);
-  // oxlint-disable-next-line typescript/no-deprecated -- Released programs call it.
   expect(tutti.catalog.tableExists("made")).toBe(false);
   for (const text of ["titel = 'a'", "id >", "unknown_function(id)"])
     await expect(people.filter(text).collect()).rejects.toThrow(/^(?!.*sqlDialect)/s);

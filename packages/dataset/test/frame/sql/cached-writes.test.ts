@@ -1,6 +1,6 @@
-import { collectWarnings, scratchFolder } from "@tutti/testkit";
+import { scratchFolder } from "@tutti/testkit";
 import { afterAll, expect, test } from "vitest";
-import { createContext, type Context, struct, t, type TableSink, type TableSource } from "../../../src/index.ts";
+import { createContext, struct, t, type TableSink, type TableSource } from "../../../src/index.ts";
 
 const folder = scratchFolder();
 const tutti = createContext({ sqlReadsFiles: true, sqlDialect: "duckdb" });
@@ -41,17 +41,10 @@ test("CACHE TABLE keeps its rows after a write to another place", async () => {
   expect(await tutti.table("drawn").collect()).toEqual(before);
 });
 
-test("a write of cached rows to their own input keeps the cache, unless the context has Spark's conventions", async () => {
-  const countAfterWrite = async (context: Context, seen: string): Promise<number> => {
-    await context.rangeFrame(1).write.parquet(seen);
-    await context.runSqlScript(`cache table fresh as select * from range(2) anti join parquet.\`${seen}\` using (id)`);
-    await context.table("fresh").write.mode("append").parquet(seen);
-    return await context.table("fresh").count();
-  };
-  const warnings = await collectWarnings(async () => expect(await countAfterWrite(tutti, `${folder}/seen`)).toBe(1));
-  expect(warnings).toEqual([expect.stringContaining("the cached view fresh keeps its rows")]);
-  await tutti.runSqlScript("refresh table fresh");
+test("a write of cached rows to their own input computes the cache again", async () => {
+  const seen = `${folder}/seen`;
+  await tutti.rangeFrame(1).write.parquet(seen);
+  await tutti.runSqlScript(`cache table fresh as select * from range(2) anti join parquet.\`${seen}\` using (id)`);
+  await tutti.table("fresh").write.mode("append").parquet(seen);
   expect(await tutti.table("fresh").count()).toBe(0);
-  await using ported = createContext({ sqlReadsFiles: true, conventions: "spark" });
-  expect(await countAfterWrite(ported, `${folder}/ported`)).toBe(0);
 });

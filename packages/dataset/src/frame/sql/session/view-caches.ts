@@ -3,7 +3,6 @@ import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../../../base/dataset-error.ts";
 import type { QueryScope } from "../../../base/queries/query-scope.ts";
 import { overlaps, reachOf, type Reach } from "../../../files/paths/overlap.ts";
-import { findInPlan } from "../../../plan/leaves.ts";
 import type { Name } from "../../../plan/parse/commands/command-tree.ts";
 import type { PlanNode } from "../../../plan/plan-node.ts";
 import { isSameName } from "../../../plan/sql/column-scope.ts";
@@ -139,23 +138,11 @@ export async function refreshCaches(session: FrameSession, { keys = [], location
 /**
  * Like `refreshCaches`, after a frame was written to a path or to the sink of this name. A text of the engine must name
  * that place, because a program may write the same cached rows to several others.
- *
- * Released programs cache the rows that a table lacks, append them to it, and go on using them. So a cache that the
- * written frame reads stays, unless the context has Spark's conventions.
  */
-export async function refreshCachesOfWrite(session: FrameSession, written: PlanNode, location: unknown): Promise<void> {
+export async function refreshCachesOfWrite(session: FrameSession, location: unknown): Promise<void> {
   if (session.host.sql.caches.size === 0 || typeof location !== "string") return;
   const changed = [await reachOf(location)];
-  await refreshWhere(session, async (inputs, view, { attachment }) => {
-    if (!(await reachesAny([...changesOf(inputs).locations, ...inputs.mentions], changed))) return false;
-    const isCache = (node: object): node is KeptNode => (node as KeptNode).attachment === attachment;
-    if (session.host.conventions === "spark" || findInPlan(written, isCache).length === 0) return true;
-    warnOnce(
-      "TUTTI_DIFFERS_ON_SPARK",
-      `the cached view ${view.name} keeps its rows after they were written to its own input, where Spark's CACHE TABLE computes them again; for that, run REFRESH TABLE`,
-    );
-    return false;
-  });
+  await refreshWhere(session, (inputs) => reachesAny([...changesOf(inputs).locations, ...inputs.mentions], changed));
 }
 
 async function reachesAny(paths: Iterable<string>, changed: readonly Reach[]): Promise<boolean> {
@@ -181,12 +168,12 @@ export async function refreshCachesByName(session: FrameSession, tables: readonl
 
 async function refreshWhere(
   session: FrameSession,
-  isStale: (inputs: ResolvedInputs, view: View, plan: KeptNode) => boolean | Promise<boolean>,
+  isStale: (inputs: ResolvedInputs) => boolean | Promise<boolean>,
 ): Promise<void> {
   const stale: string[] = [];
-  for (const [view, { plan, resolution }] of [...session.host.sql.caches]) {
+  for (const { plan, resolution } of [...session.host.sql.caches.values()]) {
     const inputs = resolution ?? resolvedInputsOf(plan);
-    if (await isStale(inputs, view, plan)) stale.push(plan.attachment);
+    if (await isStale(inputs)) stale.push(plan.attachment);
   }
   await session.release(...stale);
 }

@@ -14,12 +14,13 @@ const bindingsOfFunctions = new WeakMap<AnyFunction, Bindings>();
  * The stated values are sent instead of the live ones. A call in this thread still sees the function's own variables.
  *
  * ```ts
- * import { captureClosures, reviveClosures, withBindings } from "@tutti/runtime";
+ * import { createExecutor, withBindings } from "@tutti/runtime";
  *
  * const triple = withBindings((x: number) => x * factor, { factor: 3 });
  * declare const factor: number;
- * const [revived] = await reviveClosures(captureClosures([triple]).bytes);
- * console.log((revived as typeof triple)(2)); // => 6
+ * const executor = createExecutor({ threads: 1 });
+ * console.log(await executor.submit(triple, 2)); // => 6
+ * await executor.close();
  * ```
  */
 export function withBindings<F extends AnyFunction>(fn: F, bindings: Bindings): F {

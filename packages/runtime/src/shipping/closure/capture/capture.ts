@@ -25,7 +25,10 @@ import { packTables } from "./pack-tables.ts";
 import { PlainTables } from "./plain-tables.ts";
 import { readPathsOf } from "../graph/read-paths.ts";
 
-/** Captured functions, ready to send. */
+/**
+ * Captured functions, ready to send.
+ * @internal
+ */
 export interface CapturedClosures {
   /** Input of `reviveClosures`, in this or another thread, process or machine. */
   readonly bytes: Uint8Array;
@@ -47,15 +50,7 @@ export interface CapturedClosures {
  *
  * Synchronous. It takes about 100 µs for each new function, and some milliseconds for the first function of a file.
  * Throws a RuntimeError with the code `cannot-travel` if something cannot be sent. Its `refusal` says why and where.
- *
- * ```ts
- * import { captureClosures, reviveClosures } from "@tutti/runtime";
- *
- * const factor = 3;
- * const { bytes } = captureClosures([(x: number) => x * factor]);
- * const [triple] = await reviveClosures(bytes); // here, on another thread, or on another machine
- * console.log((triple as (x: number) => number)(2)); // => 6
- * ```
+ * @internal
  */
 export function captureClosures(functions: readonly AnyFunction[]): CapturedClosures {
   checkArguments("captureClosures", arguments, 1);

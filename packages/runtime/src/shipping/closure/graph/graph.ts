@@ -24,7 +24,10 @@ export const ordinaryFlags: number = writableFlag | enumerableFlag | configurabl
 /** For an accessor, `value` is the getter and `setter` the setter. A key that is a slot is a symbol. */
 export type Property = readonly [key: string | readonly [NodeId], value: Slot, flags?: number, setter?: Slot];
 
-/** A module that must be imported before revival. */
+/**
+ * A module that must be imported before revival.
+ * @internal
+ */
 export interface ModuleReference {
   /** The string in the `import` or `require`. */
   readonly specifier: string;

@@ -13,15 +13,7 @@ import type { DriverWarning } from "../../state/expected-state.ts";
  * Creates functions from the bytes of `captureClosures`, in the same order. It imports the modules that the functions
  * need, builds the captured values, and evaluates the functions. This runs code that came with the bytes. `shipments`
  * are the broadcasts that the functions use.
- *
- * ```ts
- * import { captureClosures, reviveClosures } from "@tutti/runtime";
- *
- * const factor = 3;
- * const { bytes } = await captureClosures([(x: number) => x * factor]);
- * const [triple] = await reviveClosures(bytes); // on another thread, or another machine
- * console.log((triple as (x: number) => number)(14)); // => 42
- * ```
+ * @internal
  */
 export async function reviveClosures(
   bytes: Uint8Array,
