@@ -31,7 +31,7 @@ export function expressionOf({ form, args }: Call): string {
   );
 }
 
-/** Returns the name of a call in messages and in the list of corrections. */
+/** Returns the name of a call in messages. */
 export function callText(call: Call): string {
   return `${call.form.entryPoint}: ${expressionOf(call)}`;
 }

@@ -1,15 +1,13 @@
 // The format of a record, which README.md describes.
-import { readdirSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import path from "node:path";
 import { resultText, type CallForm, type RecordedCall } from "./call.ts";
 
-export const recordFolder: string = path.join(import.meta.dirname, "records");
+export const recordFile: string = path.join(import.meta.dirname, "results.txt");
 
-/** Returns the calls of all records, optionally without those of one release. */
-export function readRecords(except?: string): readonly RecordedCall[] {
-  return readdirSync(recordFolder)
-    .filter((name) => name.endsWith(".txt") && name !== `${except}.txt`)
-    .flatMap((name) => parseRecord(readFileSync(path.join(recordFolder, name), "utf8")));
+/** Returns the text of each block, with its empty line. */
+export function readBlocks(): readonly string[] {
+  return readFileSync(recordFile, "utf8").split(/(?<=\n\r?\n)/);
 }
 
 export function parseRecord(text: string): readonly RecordedCall[] {

@@ -1,26 +1,20 @@
-// Records the results of a release. Its code comes from the history, never from the working tree:
+// Adds the calls that results.txt lacks, with their results on the working tree:
 //
-//   node --conditions=@tutti/source --no-warnings packages/dataset/test/releases/record.ts VERSION
+//   node --conditions=@tutti/source --no-warnings packages/dataset/test/releases/record.ts
 import assert from "node:assert/strict";
-import { globSync, writeFileSync } from "node:fs";
+import { appendFileSync, globSync } from "node:fs";
 import path from "node:path";
 import { pathToFileURL } from "node:url";
-import { releaseTree } from "../../../../e2e/installed/release-tree.ts";
-import { releases } from "../../../../e2e/installed/releases.ts";
 import { callText, resultText, type Call, type RecordedCall } from "./call.ts";
 import { generateCandidates, type Candidates } from "./candidates.ts";
 import { createEvaluator, type Outcomes } from "./evaluator.ts";
 import { timeZone, type Api } from "./operands.ts";
-import { formatRecord, parseRecord, readRecords, recordFolder } from "./record-file.ts";
+import { formatRecord, parseRecord, readBlocks, recordFile } from "./record-file.ts";
 
 /** Functions and methods that compute no value of their own, or need a second frame. */
 const unrecorded = /^(expr|exists|ud[at]?f|\.(constructor|expression|as|outer|(asc|desc)\w*))$/;
 
-const [release = ""] = process.argv.slice(2);
-assert.ok(release in releases, `the argument must be a version of e2e/installed/releases.ts, got "${release}"`);
-const tree = releaseTree(release);
-tree.run([process.execPath, "scripts/setup.mjs"]);
-const sources = path.join(tree.folder, "packages/dataset/src");
+const sources = path.resolve(import.meta.dirname, "../../src");
 const load = (file: string): Promise<object> => import(pathToFileURL(path.join(sources, file)).href) as Promise<object>;
 const api = (await load("index.ts")) as Api;
 const { functionNames } = (await load("plan/functions/registry.ts")) as { functionNames: readonly string[] };
@@ -32,7 +26,7 @@ const columnFunctions = [
 
 const tutti = api.createContext({ timeZone, engineThreads: 1 });
 const evaluator = createEvaluator(api, tutti);
-const earlier = readRecords(release);
+const earlier = readBlocks().flatMap(parseRecord);
 const known = new Set(earlier.map(callText));
 const missing = new Set([...functionNames.map((name) => `SQL's ${name}`), ...columnFunctions]);
 const blocks: string[] = [];
@@ -51,7 +45,7 @@ for (const candidates of generateCandidates(api, columnFunctions)) {
 }
 await tutti.close();
 assert.equal(missing.size, 0, `each function needs a valid call; add to extra-forms.ts: ${[...missing].join(", ")}`);
-writeFileSync(path.join(recordFolder, `${release}.txt`), blocks.join("").slice(0, -1));
+appendFileSync(recordFile, `\n${blocks.join("")}`.slice(0, -1));
 
 /** Returns the calls that the analyzer accepts. A call that fails for the input's values has only a type. */
 async function acceptedCalls({ forms, argLists, isRepeatable }: Candidates): Promise<readonly RecordedCall[]> {
