@@ -106,7 +106,7 @@ exports.compare = async (functions) => {
       require("node:stream").pipeline(socket, master, socket, () => {});
     });
     relay.listen(0, host, () => {
-      const worker = spawn(command, [...args, "--master", host + ":" + relay.address().port], { stdio: "ignore", env: { PATH: process.env.PATH } });
+      const worker = spawn(command, [...args, "--master", host + ":" + relay.address().port], { stdio: "ignore", env: { PATH: process.env.PATH, HOME: process.env.HOME } });
       process.on("exit", () => worker.kill());
     });
   };

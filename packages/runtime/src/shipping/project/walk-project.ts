@@ -107,7 +107,8 @@ export function walkProject(
       const name = pathBelow(root, file) + slash;
       const isIgnored = parent.isIgnored || ignores(rules, file, slash);
       const isBeyond = !isIgnored && (entryCount += 1) > entriesMax && !included.ignores(name);
-      const isPrivate = parent.isPrivate || (!isIgnored && !isBeyond && hasFewerReaders(file));
+      const isPrivate =
+        parent.isPrivate || (!isIgnored && !isBeyond && !entry.isSymbolicLink() && hasFewerReaders(file));
       const reason =
         reasonFor(entry, name, isIgnored) ??
         (isPrivate && !included.ignores(name) ? "secret" : isBeyond ? "too-large" : undefined);
