@@ -302,6 +302,10 @@ export class Checker {
     this.#repeated.add(key);
   }
 
+  isRepeated(key: string): boolean {
+    return this.#repeated.has(key);
+  }
+
   lost(key: string): void {
     if (this.#repeated.has(key)) return;
     assert(!this.#keys.has(key), `request ${key}, which was applied, is not reported lost`);

@@ -11,6 +11,8 @@ import type { ClientCall, StackWorkload } from "./stack-workload.ts";
 import type { ScriptedEvent } from "../faults/script.ts";
 import type { SimWorld } from "../sim-world.ts";
 import { encodeRequest, simulatedClient } from "./witness.ts";
+import { TypedCompanion } from "../../typed/typed-companion.ts";
+import { CallOrder } from "./call-order.ts";
 
 const firstProbe = 1_000_000;
 /** Bits for the number of reads between two positions. */
@@ -78,6 +80,7 @@ export class StackClients<M extends Machine> {
   };
   readonly #options: ClientsOptions<M>;
   readonly #calls: Map<string, Call> = new Map<string, Call>();
+  readonly #order = new CallOrder();
   readonly #reads: ClientCall[] = [];
   readonly #submitted: Map<string, number> = new Map<string, number>();
   #sequence = 0;
@@ -127,10 +130,11 @@ export class StackClients<M extends Machine> {
 
   /** Handles an entry that a replica has applied. */
   applied(entry: Entry, answer: Uint8Array): void {
-    const call = this.#calls.get(nameOf(entry));
-    if (call !== undefined) {
-      call.ended ??= { position: entry.zxid, output: answer.slice(), atMs: this.#options.world.nowMs };
-    }
+    const key = nameOf(entry);
+    const call = this.#calls.get(key);
+    if (call === undefined || call.ended !== undefined) return;
+    call.ended = { position: entry.zxid, output: answer.slice(), atMs: this.#options.world.nowMs };
+    this.#order.applied(key);
   }
 
   /** Returns all calls with a known result. */
@@ -178,9 +182,10 @@ export class StackClients<M extends Machine> {
     const { world, checker } = this.#options;
     if (node?.running === undefined) return;
     const sequence = (this.#sequence += 1);
+    const isRepeated = again !== undefined && again !== node;
+    if (isRepeated) checker.repeated(requestKey({ client: simulatedClient, sequence }));
     this.#record(isHurried ? "proposeInHaste" : "propose", node, sequence);
-    if (again === undefined || again === node) return;
-    checker.repeated(requestKey({ client: simulatedClient, sequence }));
+    if (!isRepeated) return;
     world.queue.at(world.nowMs + afterMs, () => this.#record("propose", again, sequence));
   }
 
@@ -202,9 +207,13 @@ export class StackClients<M extends Machine> {
 
   #send(node: StackNode<M>, sequence: number, timeoutMs: number | undefined, isRetry = false): void {
     const { running } = node;
-    const { world, workload } = this.#options;
+    const { world, workload, checker } = this.#options;
     const key = requestKey({ client: simulatedClient, sequence });
     if (running === undefined || node.open.has(key)) return;
+    // The commands of a typed machine usually have no id of the caller.
+    const hasOwnId = !(running.machine instanceof TypedCompanion) || checker.isRepeated(key) || sequence % 4 === 0;
+    if (this.#calls.has(key)) this.#order.repeated(key);
+    else if (node.hasPrimaryOrder || !hasOwnId) this.#order.called(key, `${node.id}.${running.process.life}`);
     const call = this.#calls.get(key) ?? {
       process: node.id,
       input: workload.request(world.chance(9000 + sequence)),
@@ -213,11 +222,11 @@ export class StackClients<M extends Machine> {
     };
     this.#calls.set(key, call);
     node.open.add(key);
-    const request = { client: simulatedClient, sequence };
+    const request = hasOwnId ? { client: simulatedClient, sequence } : undefined;
     const limit = timeoutMs === undefined ? {} : { timeoutMs };
     let hasTimedOut = false;
     running.replica
-      .propose(encodeRequest({ sequence }, call.input), { request, ...limit })
+      .propose(encodeRequest({ sequence }, call.input), { ...(request && { request }), ...limit })
       .then(
         (result) => this.#seen(node, running, () => this.#acknowledged(key, call, result)),
         (error: unknown) => {

@@ -74,6 +74,7 @@ export class StackNode<M extends Machine> extends SimVictim {
   versionIndex = 0;
   readonly #options: StackNodeOptions<M>;
   #running: Running<M> | undefined;
+  #hasPrimaryOrder: boolean | undefined;
   #failuresBefore = 0;
   #damagesBefore = 0;
   #ownSettings: OwnSettings = { limits: {} };
@@ -93,6 +94,10 @@ export class StackNode<M extends Machine> extends SimVictim {
 
   get machine(): MemberMachine | undefined {
     return this.#options.machine;
+  }
+
+  get hasPrimaryOrder(): boolean {
+    return (this.#hasPrimaryOrder ??= this.#options.shape.protocolWith({}).capabilities.primaryOrder);
   }
 
   get snapshotEntries(): number {
