@@ -96,7 +96,7 @@ export type Outcome =
   | { readonly kind: "committed"; readonly proposal: number; readonly zxid: Zxid };
 
 /** Why a proposal will never be applied. */
-export type LossReason = "superseded" | "overloaded" | "not-taken";
+export type LossReason = "superseded" | "overloaded";
 
 /**
  * Events for logs and metrics. Logic must not depend on them.

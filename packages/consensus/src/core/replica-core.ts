@@ -25,7 +25,15 @@ export type Input<Message> =
   /** The state machine has applied all commits up to this position. */
   | { readonly kind: "applied"; readonly position: Zxid }
   | { readonly kind: "snapshot"; readonly snapshot: Snapshot }
-  | ({ readonly kind: "propose"; readonly proposal: number } & ProposalRequest)
+  | ({
+      readonly kind: "propose";
+      readonly proposal: number;
+      /**
+       * A copy of the payload that nothing changes. With it, a proposal that a change of the leader may have lost is
+       * sent again, before all later ones. undefined: it ends as lost.
+       */
+      readonly spare?: Uint8Array | undefined;
+    } & ProposalRequest)
   /**
    * An unnamed request. The unnamed requests of one replica keep their order: each is proposed only after all earlier
    * ones. If the replica loses its leader, all that are not proposed yet are dropped together.

@@ -101,7 +101,7 @@ export async function recoverQuorum(options: RecoverQuorumOptions): Promise<{ re
       await wal.seal();
       if (wal.report.damage !== undefined)
         warnLate(
-          "TUTTI_DAMAGED_FILE",
+          "TUTTI_OPERATION",
           `recoverQuorum has kept only the readable part of member ${id}: ${wal.report.damage}`,
         );
       return { position };

@@ -21,7 +21,7 @@
 // - Events come last, when the replica is consistent, because a listener may call it or throw.
 // - A failed write or state machine stops the replica for good. It sends, writes and applies nothing more.
 
-import { logWarnings, messageOf, warnLate, type WarningCode, withLogger } from "@tutti/stdx";
+import { logWarnings, messageOf, warnLate, withLogger } from "@tutti/stdx";
 import type { EventEmitter } from "eventemitter3";
 import { checkMethods } from "../call-checks.ts";
 import type { CoreEvent, Effects, Send } from "../core/effects.ts";
@@ -77,6 +77,7 @@ import { type ProgressLimits, ProgressWatch } from "./machine/progress-watch.ts"
 import { ReplicaControls } from "./replica-controls.ts";
 import { restatesMembers } from "../history/history-record.ts";
 import { OpenCalls } from "./calls/open-calls.ts";
+import { OvertakenCalls } from "./calls/overtaken-calls.ts";
 
 export interface DriverSettings extends SnapshotLimits, ProgressLimits {
   readonly members: Members;
@@ -212,7 +213,7 @@ export class ReplicaDriver implements Replica {
       machine,
       context: this.#context,
       counts: this.#counts,
-      ownsRequests: options.companion !== undefined,
+      isTyped: options.companion !== undefined,
       step: (input) => this.#step(input),
       stepSoon: (input) => this.#stepSoon(input),
       forget: (proposal) => this.#core.step({ kind: "forget", proposal }),
@@ -224,7 +225,9 @@ export class ReplicaDriver implements Replica {
       isSlow: (peer) => keeper.gate.greetings.get(peer)?.isSlow === true,
       isLinked: (peer) => this.#links.linked.has(peer),
     });
-    const hooks = createLeaderHooks(machine, { table: runner.table, clock, records });
+    const mayReorder = options.companion !== undefined && !protocol.capabilities.primaryOrder;
+    const overtaken = mayReorder ? new OvertakenCalls(runner.table) : undefined;
+    const hooks = createLeaderHooks(machine, { table: runner.table, clock, records, overtaken });
     this.#core = protocol.create({ id, members, recovered, hooks });
     this.#members.log(this.#core.configuration);
     this.#links = new ReplicaLinks({
@@ -252,7 +255,7 @@ export class ReplicaDriver implements Replica {
     if (warning === undefined) return;
     // The program adds its listeners after the replica has opened.
     this.#clock.soon(() => {
-      this.#warn(warning, "TUTTI_DAMAGED_FILE");
+      this.#warn(warning);
       this.#emitEvents([]);
     });
   }
@@ -274,8 +277,9 @@ export class ReplicaDriver implements Replica {
       greetings: () => new Map(Array.from(gate.greetings, ([id, { companion }]) => [id, companion])),
       announce: () => gate.announce(),
       send: (to, note) => gate.sendNote(to, note),
-      warn: (code, message) => {
-        this.#warn(message, code);
+      handOver: (to) => this.#handOver(to),
+      warn: (message) => {
+        this.#warn(message);
         this.#clock.soon(() => this.#emitEvents([]));
       },
       report: (emit) => void this.#reports.push(emit),
@@ -343,7 +347,8 @@ export class ReplicaDriver implements Replica {
     if (to !== undefined) this.#feed({ kind: "handOver", to });
   }
 
-  #warn(message: string, code: WarningCode = "TUTTI_OPERATION"): void {
+  #warn(message: string): void {
+    const code = "TUTTI_OPERATION";
     this.#reports.push(() => {
       const text = `replica ${this.#core.status().id}: ${message}`;
       if (this.#emitter.listenerCount("warning") === 0) return warnLate(code, text, this.#logger);

@@ -7,7 +7,7 @@ import type { Disk } from "../ports/disk.ts";
  * has two possible causes, and this file tells them apart. With it, an earlier start found no difference, so the state
  * is left over from an earlier process: the replica discards it, and applies the log again. Without it, the constructor
  * has created an initial state that `restore([])` does not load: the replica keeps that state, warns, and takes an
- * early snapshot.
+ * early snapshot. Only logs of earlier releases are like that, because such a machine cannot begin a log.
  */
 const fileName = "begins-with-reset";
 

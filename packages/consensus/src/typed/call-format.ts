@@ -10,6 +10,8 @@ import { flatten, type Token, tokenOfPrimitive, unflatten } from "./value-tokens
 //   ["switch", version]                            instead of a call: the switch to a version
 //   ["at", timeMs, distance?, hashes?, rarities?]  the leader's addition; `distance` and `hashes` are a stamp
 //
+// A last item `true` in the addition marks a strict call. Release 0.1.10 ignores it.
+//
 // Until the leader has applied a call, it puts a zero byte and the checksum of its initial state before each
 // transaction.
 
@@ -31,6 +33,8 @@ export interface Rarities {
 
 export interface Addition {
   readonly timeMs: number;
+  /** True if the call fails when a function misreads a map or set of the state. */
+  readonly isStrict: boolean;
   readonly stamp: Stamp | undefined;
   readonly rarities: Rarities | undefined;
 }
@@ -89,18 +93,19 @@ function bodyOf(txn: Uint8Array): Uint8Array {
   return txn[0] === checksumMark ? txn.subarray(checksumBytes) : txn;
 }
 
-/** The end of a transaction whose addition has only a time. */
+/** The end of a transaction whose addition has no stamp and no rarities. */
 interface PlainEnding {
   readonly addition: Addition;
   readonly bytes: Uint8Array;
 }
 
-function plainEndingOf(timeMs: number): PlainEnding {
-  return { addition: { timeMs, stamp: undefined, rarities: undefined }, bytes: Buffer.from(`,["at",${timeMs}]]`) };
+function plainEndingOf(timeMs: number, isStrict: boolean): PlainEnding {
+  const bytes = Buffer.from(`,["at",${timeMs}${isStrict ? ",true" : ""}]]`);
+  return { addition: { timeMs, isStrict, stamp: undefined, rarities: undefined }, bytes };
 }
 
 // Under load, many transactions share a millisecond. Converting it for each took a tenth of a call's time.
-let lastWritten = plainEndingOf(0);
+let lastWritten = plainEndingOf(0, true);
 let lastRead = lastWritten;
 
 function endsWith(bytes: Uint8Array, ending: Uint8Array): boolean {
@@ -115,11 +120,14 @@ function takeTag(tokens: Token[], name: string): readonly unknown[] | undefined 
 }
 
 function takeAddition(tokens: Token[], position: Zxid): Addition | undefined {
-  const at = takeTag(tokens, "at") as AtTag | undefined;
-  if (at === undefined) return undefined;
+  const tag = takeTag(tokens, "at");
+  if (tag === undefined) return undefined;
+  const isStrict = tag.at(-1) === true;
+  const at = (isStrict ? tag.slice(0, -1) : tag) as AtTag;
   const [, timeMs, distance = 0, hashes = [], rarities] = at;
-  if (at.length === 2) return (lastRead = plainEndingOf(timeMs)).addition;
-  return { timeMs, rarities, stamp: hashes.length === 0 ? undefined : { last: position - BigInt(distance), hashes } };
+  if (at.length === 2) return (lastRead = plainEndingOf(timeMs, isStrict)).addition;
+  const stamp = hashes.length === 0 ? undefined : { last: position - BigInt(distance), hashes };
+  return { timeMs, isStrict, stamp, rarities };
 }
 
 function argumentsOf(tokens: readonly Token[]): unknown[] {
@@ -147,13 +155,16 @@ export function decodeCall(bytes: Uint8Array, position: Zxid): Call {
   };
 }
 
-function endingOf({ timeMs, stamp, rarities }: Addition, position: Zxid): Uint8Array {
+function endingOf({ timeMs, isStrict, stamp, rarities }: Addition, position: Zxid): Uint8Array {
   if (stamp === undefined && rarities === undefined) {
-    if (lastWritten.addition.timeMs !== timeMs) lastWritten = plainEndingOf(timeMs);
+    const last = lastWritten.addition;
+    if (last.timeMs !== timeMs || last.isStrict !== isStrict) lastWritten = plainEndingOf(timeMs, isStrict);
     return lastWritten.bytes;
   }
-  const tag = ["at", timeMs, Number(position - (stamp?.last ?? position)), stamp?.hashes ?? []];
-  return Buffer.from(`,${JSON.stringify(rarities === undefined ? tag : [...tag, rarities])}]`);
+  const tag: unknown[] = ["at", timeMs, Number(position - (stamp?.last ?? position)), stamp?.hashes ?? []];
+  if (rarities !== undefined) tag.push(rarities);
+  if (isStrict) tag.push(true);
+  return Buffer.from(`,${JSON.stringify(tag)}]`);
 }
 
 /** Returns the transaction for a request. `initialChecksum` is null once the leader has applied a call. */

@@ -1,5 +1,5 @@
 import type { Zxid } from "../core/zxid.ts";
-import type { PrepareContext, PrepareResult } from "../driver/machine/machine.ts";
+import type { PrepareResult } from "../driver/machine/machine.ts";
 import { causeOf, textOf } from "./answer-format.ts";
 import { type Addition, type Call, decodeCall, encodeTxn, isFenced, type Rarities } from "./call-format.ts";
 import type { MemberCodes } from "./member-codes.ts";
@@ -19,6 +19,8 @@ const largeRequestBytes = 16 * 1024;
 export class CallPreparer {
   /** True once a caller may have a command that a member lacks. Its request may still wait after its link has ended. */
   checksCommands = false;
+  /** False while a member would ignore the mark of a strict call, and so get another outcome. */
+  isStrict = true;
   readonly #machine: TypedMachine;
   readonly #codes: () => MemberCodes;
   /** These count only within one term as the leader. */
@@ -38,7 +40,7 @@ export class CallPreparer {
     return this.#preparedUpTo <= this.#machine.position;
   }
 
-  prepare(request: Uint8Array, { position, nowMs }: PrepareContext): PrepareResult {
+  prepare(request: Uint8Array, position: Zxid, nowMs: number): PrepareResult {
     if (request.length === 0) return { reject: request };
     const machine = this.#machine;
     const { facts, initialChecksum } = machine;
@@ -59,7 +61,12 @@ export class CallPreparer {
     if (execution !== undefined && (isSwitch ? execution.commit === undefined : execution.isOverflow))
       return { reject: Buffer.from(textOf(causeOf(execution.answer))) };
     const exact = isIdle ? execution : undefined;
-    const addition = { timeMs, stamp: this.#stamp(position, exact), rarities: this.#rarities(isSwitch) };
+    const addition = {
+      timeMs,
+      isStrict: this.isStrict,
+      stamp: this.#stamp(position, exact),
+      rarities: this.#rarities(isSwitch),
+    };
     const txn = encodeTxn(request, position, addition, initialChecksum);
     this.#preparedUpTo = position;
     this.#timeMs = timeMs;
@@ -94,7 +101,7 @@ export class CallPreparer {
   /** undefined: the system has failed. If it does so again in `apply`, the replica stops there. */
   #try(call: Call, request: Uint8Array, timeMs: number): Execution | undefined {
     try {
-      return this.#machine.execute(call, request, timeMs);
+      return this.#machine.execute(call, request, { timeMs, isStrict: this.isStrict });
     } catch {
       return undefined;
     }

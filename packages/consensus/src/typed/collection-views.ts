@@ -1,6 +1,7 @@
 import { warnLate } from "@tutti/stdx";
 import { inspectKey, inspectView, overlayKey, rejectOperation } from "./container-views.ts";
 import type { CollectionOverlay } from "./overlays.ts";
+import { isStrictCallRunning } from "./running-call.ts";
 
 // The objects that a command gets instead of the maps and sets of the state. Each reads and writes through an overlay.
 
@@ -85,20 +86,22 @@ class ViewIterator {
 // This prototype has `Symbol.iterator` and the helpers, such as `map` and `toArray`.
 Object.setPrototypeOf(ViewIterator.prototype, Object.getPrototypeOf(Object.getPrototypeOf([].keys())) as object);
 
-function warnOfMisreading(): void {
+function reportMisreading(): void {
   const problem = "a function has not recognized a Map or Set of a replicated state, and sees none of its entries";
   const examples = "cloneDeep, isDeepStrictEqual and JSON.stringify are such functions";
-  warnLate("TUTTI_STATE_VIEW", `${problem}; ${examples}. Pass it copyState(value) instead`);
+  const message = `${problem}; ${examples}. Pass it copyState(value) instead`;
+  if (isStrictCallRunning()) throw new TypeError(message);
+  warnLate("TUTTI_OPERATION", message);
 }
 
 /**
  * `structuredClone` rejects a function, and would otherwise return an empty object. Code that reads this field takes
- * the view for a plain object. It must not fail, because logged calls would get other outcomes.
+ * the view for a plain object.
  */
 const trap: PropertyDescriptor = {
   enumerable: true,
   configurable: true,
-  get: () => (warnOfMisreading(), rejectOperation),
+  get: () => (reportMisreading(), rejectOperation),
 };
 
 /** The methods of a map and of a set. A set has its keys as values. */
@@ -199,7 +202,7 @@ function imitate({ prototype }: { readonly prototype: object }, builtIn: MapCons
   const get = (): string => {
     // `Error.prepareStackTrace` may return any value.
     const stack: unknown = new Error().stack;
-    if (typeof stack === "string" && stack.includes("node:internal/util/comparisons")) warnOfMisreading();
+    if (typeof stack === "string" && stack.includes("node:internal/util/comparisons")) reportMisreading();
     return builtIn.name;
   };
   Object.defineProperty(prototype, Symbol.toStringTag, { get });

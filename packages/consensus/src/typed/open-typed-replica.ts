@@ -29,7 +29,7 @@ export interface TypedReplicaOptions<State extends object, Own extends Commands<
   /**
    * True stops the replica with `machine-failed` if a call has another outcome here than on the leader, or than before
    * a restart. It stops before a snapshot has that outcome, so a rollback of the code brings the history back. Default
-   * false: it warns.
+   * true. With false it warns and serves its own state, which `repairReplica` needs.
    */
   readonly stopsOnDifference?: boolean;
   /**
@@ -42,7 +42,7 @@ export interface TypedReplicaOptions<State extends object, Own extends Commands<
 export interface TypedReplica<State, Own> extends Omit<Replica, "propose" | "submit" | "toLeader" | "read"> {
   /**
    * Runs a command on all replicas, and resolves with its result once it is applied here. A call that a change of the
-   * leader has lost is sent again, and is applied once. Calls in flight together have no order.
+   * leader has lost is sent again, and is applied once. The calls of one replica take effect in their order.
    *
    * Rejects with `proposal-rejected` if the command throws. `cause` is its error, and the state is unchanged.
    */
@@ -85,7 +85,7 @@ export async function openTypedReplica<State extends object, Own extends Command
 ): Promise<TypedReplica<State, Own>> {
   checkArguments("openTypedReplica", arguments, 1);
   const definition = defineMachine(options?.machine);
-  const { stopsOnDifference = false, closeSnapshotMs = 500, protocol = zab(), ...shared } = options;
+  const { stopsOnDifference = true, closeSnapshotMs = 500, protocol = zab(), ...shared } = options;
   checkOptions("openTypedReplica", { stopsOnDifference }, { stopsOnDifference: kinds.flag });
   checkNumber("closeSnapshotMs", closeSnapshotMs, kinds.duration, invalidOptions);
   const settings = { stopsOnDifference, closeSnapshotMs };

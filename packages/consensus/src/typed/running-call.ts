@@ -2,6 +2,8 @@ export interface RunningCall {
   readonly version: number;
   /** undefined: a query runs, or release 0.1.5 has logged the call. */
   readonly timeMs: number | undefined;
+  /** False for a call that an earlier release may have run. A misread map or set must not change its outcome. */
+  readonly isStrict: boolean;
 }
 
 let running: RunningCall | undefined;
@@ -9,6 +11,10 @@ let running: RunningCall | undefined;
 /** True inside a command, a migration or a query. */
 export function isCallRunning(): boolean {
   return running !== undefined;
+}
+
+export function isStrictCallRunning(): boolean {
+  return running?.isStrict === true;
 }
 
 export function runAsCall<Result>(call: RunningCall, run: () => Result): Result {

@@ -1,9 +1,8 @@
-import type { WarningCode } from "@tutti/stdx";
 import { ConsensusError } from "../consensus-error.ts";
 import { formatZxid, type Zxid } from "../core/zxid.ts";
 import { crc32 } from "../log/crc32.ts";
 import { causeOf, textOf } from "./answer-format.ts";
-import { type Call, callBytesOf, decodeCall, type Rarities, type Stamp } from "./call-format.ts";
+import { type Addition, type Call, callBytesOf, decodeCall, type Rarities, type Stamp } from "./call-format.ts";
 import type { AnyDefinition } from "./define-machine.ts";
 import { copyResult, Draft } from "./draft.ts";
 import { IdempotencyKeys } from "./idempotency-keys.ts";
@@ -16,7 +15,7 @@ import { encodeChunks } from "./value-bytes.ts";
 import { flatten, type Token, unflatten } from "./value-tokens.ts";
 
 export interface MachineListener {
-  warn(code: WarningCode, message: string): void;
+  warn(message: string): void;
   /** The machine has found its first difference. `expected` has the outcomes of the other side. */
   differed(expected: Stamp): void;
   /** A switch was applied, whether its migration has succeeded or not. */
@@ -70,12 +69,13 @@ export class TypedMachine {
     this.#ownChecksum = checksumOf(encodeChunks(definition.initial));
     this.#initial = encodeChunks([this.#ownChecksum, definition.initial]);
     this.facts = this.#initialFacts();
+    this.restore([]);
   }
 
   /** Runs a query, and discards its changes. */
   query<Result>(query: (state: object) => Result): Result {
     const draft = new Draft();
-    const call = { version: this.facts.version, timeMs: undefined };
+    const call = { version: this.facts.version, timeMs: undefined, isStrict: true };
     try {
       return runAsCall(call, () => copyResult(draft.run(this.#state, query), draft));
     } finally {
@@ -90,9 +90,10 @@ export class TypedMachine {
   }
 
   /** Runs a call, and changes nothing. `bytes` is its request or transaction. */
-  execute(call: Call, bytes: Uint8Array, timeMs: number | undefined): Execution {
+  execute(call: Call, bytes: Uint8Array, addition: Pick<Addition, "timeMs" | "isStrict"> | undefined): Execution {
+    const timeMs = addition?.timeMs;
     const { name, args, key, switchTo } = call;
-    const running = { name, timeMs, version: this.facts.version };
+    const running = { name, timeMs, version: this.facts.version, isStrict: addition?.isStrict === true };
     if (switchTo !== undefined)
       return runCommand(this.#state, running, (state: object, draft) => this.#migrate(state, draft, switchTo));
     const known = key === undefined ? undefined : this.#keys.find(key, timeMs ?? this.timeMs);
@@ -113,7 +114,7 @@ export class TypedMachine {
     const { name, addition, key, switchTo } = call;
     if (this.initialChecksum !== null) this.#begin(call);
     this.#checkCode(call, position);
-    const execution = trial?.execution ?? this.execute(call, txn, addition?.timeMs);
+    const execution = trial?.execution ?? this.execute(call, txn, addition);
     const { answer, hash, commit, isOverflow } = execution;
     // Without a stamp, nobody will say whether the leader has overflowed, too.
     if (isOverflow && addition === undefined) throw overflowed(name, position, causeOf(answer));
@@ -240,13 +241,9 @@ export class TypedMachine {
       initialOfVersion === undefined
         ? Object.keys(this.#definition.initial).some((key) => !Object.hasOwn(this.#state as object, key))
         : initialOfVersion !== this.#ownChecksum;
-    const problem = "initial has changed, which has no effect on the stored state";
-    if (hasChanged)
-      this.#listener.warn(
-        "TUTTI_DIFFERENT_STATE",
-        `${problem}; raise codeVersion, and let migrateState make the change`,
-      );
-    else this.facts = { ...this.facts, initialOfVersion: this.#ownChecksum };
+    const problem = "initial has changed, but the stored state has not";
+    if (hasChanged) throw failure(`${problem}; raise codeVersion, and let migrateState make the change`);
+    this.facts = { ...this.facts, initialOfVersion: this.#ownChecksum };
   }
 
   #migrate(state: object, draft: Draft, to: number): void {
@@ -271,7 +268,7 @@ export class TypedMachine {
 
   warnOfMigration(answer: Uint8Array): void {
     const effect = `version ${this.facts.version} stays in force, so deploy a corrected migrateState`;
-    this.#listener.warn("TUTTI_OPERATION", `migrateState failed: ${textOf(causeOf(answer))}; ${effect}`);
+    this.#listener.warn(`migrateState failed: ${textOf(causeOf(answer))}; ${effect}`);
   }
 
   #rememberKey(key: string, txn: Uint8Array, answer: Uint8Array): void {
@@ -279,10 +276,7 @@ export class TypedMachine {
     if (this.#keys.add(key, this.timeMs, { call: crc32(callBytesOf(txn)), answer }) || this.#hasEvictedKeys) return;
     this.#hasEvictedKeys = true;
     const effect = "the oldest are forgotten early, and a repetition of their calls is applied again";
-    this.#listener.warn(
-      "TUTTI_OPERATION",
-      `there are more than ${this.#keys.size} idempotency keys of one day; ${effect}`,
-    );
+    this.#listener.warn(`there are more than ${this.#keys.size} idempotency keys of one day; ${effect}`);
   }
 
   #judge(mismatch: Mismatch | undefined): void {
@@ -300,8 +294,8 @@ export class TypedMachine {
     const cause = "a command must depend only on the state and its arguments, and change only with a new version";
     const remedy = "roll back the code, or call repairReplica";
     if (this.#stopsOnDifference)
-      throw failure(`${problem}; ${cause}; ${remedy} after a start without stopsOnDifference`);
-    this.#listener.warn("TUTTI_DIFFERENT_STATE", `${problem}; ${cause}; ${remedy}`);
+      throw failure(`${problem}; ${cause}; ${remedy} after a start with stopsOnDifference: false`);
+    this.#listener.warn(`${problem}; ${cause}; ${remedy}`);
   }
 }
 

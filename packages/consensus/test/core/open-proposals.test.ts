@@ -47,10 +47,21 @@ describe("open proposals", () => {
     expect(sequences(7)).toEqual([3]);
     // A request that is sent again keeps its original place in the order.
     proposals.resend(7);
-    expect(sequences(8)).toEqual([4, 2]);
-    proposals.forget(4);
+    expect(sequences(8)).toEqual([2, 3]);
+    proposals.forget(3);
     proposals.answered(request(2), 9n, true);
-    expect(sequences(8)).toEqual([3, 2]);
+    expect(sequences(8)).toEqual([4, 2]);
+  });
+
+  test("send a lost request with a spare payload again, before later ones and with its own bytes", () => {
+    proposals = new OpenProposals(out, 9);
+    const spare = Uint8Array.of(7);
+    proposals.add(1, request(1), spare);
+    proposals.takeWaiting(7);
+    proposals.add(2, request(2));
+    proposals.settleBefore(8, 0n);
+    const [first, second] = proposals.takeWaiting(8);
+    expect([outcomes(), first?.payload, first?.payload === spare, second?.sequence]).toEqual([[], spare, false, 2]);
   });
 
   test("count open requests and refuse further ones above the limit", () => {

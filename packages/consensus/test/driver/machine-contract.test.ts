@@ -225,14 +225,34 @@ test("a view that is a generator starts at the position of its snapshot", async 
   expect(await (await open(machine, { storage })).read(() => machine.count)).toBe(15);
 });
 
-test("a machine that fails without chunks or answers with other values works, with a warning", async () => {
-  const machine = {
-    apply: () => "text" as never,
-    snapshot: () => [one],
-    restore: ([chunk]: readonly Uint8Array[]) => chunk!.length,
+test("an answer that is no Uint8Array fails its call, and its log still replays", async () => {
+  const storage = createMemoryDisk();
+  for (const expected of [1, 2]) {
+    let count = 0;
+    const replica = await open({ ...inPlace(), apply: () => (count += 1) as never }, { storage });
+    await expect(replica.propose(one)).rejects.toMatchObject({ code: "machine-failed", maybeApplied: true });
+    expect(await replica.read(() => count)).toBe(expected);
+    await replica.close();
+  }
+});
+
+test("a restore([]) that throws fails the start, except on the log of a release that accepted it", async () => {
+  const storage = createMemoryDisk();
+  const failing = (): AsyncMachine => {
+    const machine = inPlace();
+    return { ...machine, restore: (chunks) => (void chunks[0]!.length, machine.restore?.(chunks)) };
   };
-  const warnings = await collectWarnings(() => restart(createMemoryDisk(), machine, 12));
-  expect(warnings.join("\n")).toMatch(/restore\(\[\]\) must load the initial state[^]*apply must return a Uint8Array/);
+  const rule = /machine-failed.*restore\(\[\]\) must load the initial state, but failed/;
+  await expect(open(failing(), { storage })).rejects.toThrow(rule);
+  const first = await open(inPlace(), { storage });
+  await propose(first, 3);
+  await first.close();
+  await expect(open(failing(), { storage })).rejects.toThrow(rule);
+  await storage.remove("begins-with-reset");
+  const warnings = await collectWarnings(async () => {
+    expect((await (await open(failing(), { storage })).propose(one)).answer).toEqual(Uint8Array.of(4));
+  });
+  expect(warnings).toEqual([expect.stringMatching(/gets its transactions twice/)]);
 });
 
 test.each([
@@ -280,19 +300,9 @@ test("openReplica rejects if an asynchronous restore cannot reset the state", as
   await expect(open(machine)).rejects.toThrow(/machine-failed.*database is locked/);
 });
 
-test("a machine whose restore([]) loses its initial state keeps that state, with a warning", async () => {
-  const storage = createMemoryDisk();
-  const warnings = await collectWarnings(async () => {
-    for (const expected of [101, 102]) {
-      const machine = Object.assign(inPlace(), { bytes: Uint8Array.of(100) });
-      const replica = await open(machine, { storage });
-      expect((await replica.propose(one)).answer).toEqual(Uint8Array.of(expected));
-      // This write follows that of the early snapshot.
-      await replica.propose(Uint8Array.of(0));
-      await replica.close();
-    }
-  });
-  expect(warnings.join("\n")).toMatch(/restore\(\[\]\) must load the initial state, but changed it/);
+test("a machine whose restore([]) loses its initial state begins no log", async () => {
+  const machine = Object.assign(inPlace(), { bytes: Uint8Array.of(100) });
+  await expect(open(machine)).rejects.toThrow(/machine-failed.*let the constructor create the same state/);
 });
 
 test("a log of a release that never called restore([]) is applied to the state that its machine starts with", async () => {
@@ -301,10 +311,16 @@ test("a log of a release that never called restore([]) is applied to the state t
   await propose(first, 3);
   await first.close();
   await storage.remove("begins-with-reset");
-  await collectWarnings(async () => {
-    const seeded = await open(Object.assign(inPlace(), { bytes: Uint8Array.of(100) }), { storage });
-    expect((await seeded.propose(one)).answer).toEqual(Uint8Array.of(104));
+  const warnings = await collectWarnings(async () => {
+    for (const expected of [104, 105]) {
+      const seeded = await open(Object.assign(inPlace(), { bytes: Uint8Array.of(100) }), { storage });
+      expect((await seeded.propose(one)).answer).toEqual(Uint8Array.of(expected));
+      // This write follows that of the early snapshot.
+      await seeded.propose(Uint8Array.of(0));
+      await seeded.close();
+    }
   });
+  expect(warnings).toEqual([expect.stringMatching(/must load the initial state, but changed it/)]);
 });
 
 test("an asynchronous machine applies nothing until an asynchronous query has ended", async () => {
@@ -409,9 +425,8 @@ describe("a restore that does not load the snapshot", () => {
     await expect(reopen(part)).rejects.toThrow(rule);
   });
 
-  test("warns if restoreStream reads nothing", async () => {
-    const warnings = await collectWarnings(() => reopen({ restoreStream: async () => undefined }));
-    expect(warnings.join()).toMatch(/restoreStream has not read/);
+  test("fails the start if restoreStream reads nothing", async () => {
+    await expect(reopen({ restoreStream: async () => undefined })).rejects.toThrow(/machine-failed.*has read none/);
   });
 });
 

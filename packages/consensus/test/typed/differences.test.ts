@@ -32,6 +32,8 @@ function lottery() {
   });
 }
 
+const servesOn = { stopsOnDifference: false };
+
 describe("a short replay", () => {
   const counting = (onRun: () => void) =>
     defineMachine({ initial: { sum: 0 }, commands: { add: (state) => (onRun(), (state.sum += 1)) } });
@@ -96,7 +98,7 @@ describe("a replay with changed code", () => {
     ["alone", [8]],
     ["last of several in flight", [0, 1, 8]],
   ])("warns of a call that was acknowledged right before a kill: %s", async (_, counts) => {
-    const ensemble = new Ensemble(1);
+    const ensemble = new Ensemble(1, servesOn);
     const [first] = await ensemble.deployAll(shop());
     await Promise.all(counts.map((count) => first.commands.reserve(count)));
     const { applied: position } = first.status();
@@ -111,7 +113,7 @@ describe("a replay with changed code", () => {
   });
 
   test("stops with the option, and a rollback brings the history back", async () => {
-    const ensemble = new Ensemble(3, { stopsOnDifference: true });
+    const ensemble = new Ensemble(3);
     const [leader] = await ensemble.deployAll(shop());
     await leader.commands.reserve(8);
     await ensemble.killAll();
@@ -143,13 +145,13 @@ describe("a replay with changed code", () => {
 
 describe("replicas", () => {
   test("notice a difference in the last calls before a pause", async () => {
-    const [leader, ...others] = await new Ensemble(3).deployAll(lottery());
+    const [leader, ...others] = await new Ensemble(3, servesOn).deployAll(lottery());
     await Promise.all([leader.commands.count(), leader.commands.draw()]);
     for (const other of others) await until(() => expect(other.status().difference?.command).toBe("draw"));
     expect(leader.status().difference).toBeUndefined();
   });
 
-  test("with the option, store no snapshot before the leader's outcome is known", async () => {
+  test("by default stop, and store no snapshot before the leader's outcome is known", async () => {
     const ensemble = new Ensemble(3, { stopsOnDifference: true });
     const [leader, follower] = await ensemble.deployAll(shop());
     const { id } = follower.status();
@@ -161,7 +163,7 @@ describe("replicas", () => {
   });
 
   test("that differ keep saying so after a snapshot and a restart", async () => {
-    const ensemble = new Ensemble(3, { snapshotEntries: 2 });
+    const ensemble = new Ensemble(3, { ...servesOn, snapshotEntries: 2 });
     const machine = lottery();
     const [leader, follower] = await ensemble.deployAll(machine);
     await leader.commands.draw();
@@ -173,7 +175,7 @@ describe("replicas", () => {
   });
 
   test("get the leader's state from repairReplica while calls continue, and keep it", async () => {
-    const ensemble = new Ensemble(3);
+    const ensemble = new Ensemble(3, servesOn);
     const machine = lottery();
     const [leader, ...others] = await ensemble.deployAll(machine);
     await leader.commands.draw();
@@ -188,7 +190,7 @@ describe("replicas", () => {
   });
 
   test("that do not differ are not misled by a leader that does, and repair it", async () => {
-    const ensemble = new Ensemble(3);
+    const ensemble = new Ensemble(3, servesOn);
     const [leader, follower, third] = await ensemble.deployAll(shop());
     const { id } = follower.status();
     const changed = await ensemble.deploy(id, shop(5));
@@ -203,7 +205,7 @@ describe("replicas", () => {
 });
 
 test("if all replicas differ from their history, a repair accepts the leader's state", async () => {
-  const ensemble = new Ensemble(3);
+  const ensemble = new Ensemble(3, servesOn);
   const [leader] = await ensemble.deployAll(shop());
   await leader.commands.reserve(8);
   await ensemble.killAll();

@@ -192,7 +192,7 @@ test("a call is the same after encoding, with or without the leader's addition, 
   const property = fc.property(fc.array(values, { maxLength: 3 }), fc.nat(2), stamps, (args, timeMs, stamp) => {
     const request = encodeCall("name", args);
     expect(Buffer.from(request).toString()).toBe(JSON.stringify([1, ...flatten(["name", ...args])]));
-    const addition = { timeMs, stamp, rarities: undefined };
+    const addition = { timeMs, isStrict: args.length % 2 === 0, stamp, rarities: undefined };
     const txn = encodeTxn(request, 9n, addition, null);
     expect(decodeCall(request, 9n)).toMatchObject({ name: "name", args, addition: undefined });
     for (const bytes of [txn, Uint8Array.from(txn)])

@@ -116,15 +116,15 @@ test("without versions, a command is rejected while a connected member lacks it"
   expect(await (await ensemble.deployAll(wider))[1].commands.read()).toBe(1);
 });
 
-test("a changed initial state that a snapshot hides warns at each start, until it is changed back", async () => {
+test("a changed initial state that a snapshot hides fails the start, until it is changed back or migrated", async () => {
   const ensemble = new Ensemble(1);
-  for (const total of [0, 5, 5, 0]) {
-    const [replica] = await ensemble.deployAll({ ...first, initial: { total } });
-    await replica.commands.bill(1);
-    await until(() =>
-      expect(replica.warnings).toEqual(total === 0 ? [] : [expect.stringMatching(/^initial has changed/)]),
-    );
-  }
+  await (await ensemble.deploy(1, first)).commands.bill(1);
+  const changed = { ...first, initial: { total: 5 } };
+  await expect(ensemble.deploy(1, changed)).rejects.toThrow(/machine-failed.*initial has changed.*raise codeVersion/);
+  expect(await (await ensemble.deploy(1, first)).commands.bill(1)).toBe(2);
+  const migrated = await ensemble.deploy(1, { ...changed, codeVersion: 2 });
+  await until(() => expect(migrated.status().version).toBe(2));
+  expect(await (await ensemble.deploy(1, { ...changed, codeVersion: 2 })).commands.bill(1)).toBe(3);
 });
 
 test("a definition with the members version and migrate is rejected with the right names", async () => {

@@ -1,8 +1,12 @@
 import { inspect, isDeepStrictEqual } from "node:util";
 import { collectWarnings } from "@tutti/testkit";
 import { expect, test } from "vitest";
-import { copyState } from "../../src/index.ts";
+import { copyState, defineMachine, type Transport } from "../../src/index.ts";
 import { Draft } from "../../src/typed/draft.ts";
+import { encodeCall } from "../../src/typed/call-format.ts";
+import { decodeAnswer } from "../../src/typed/answer-format.ts";
+import { TypedCompanion } from "../../src/typed/typed-companion.ts";
+import { Ensemble } from "./ensemble.ts";
 
 function createState() {
   const state = { map: new Map([["a", { list: [1, new Date(0)] }]]), set: new Set([1]), other: new Set([2]), self: {} };
@@ -27,8 +31,17 @@ test.each<[string, (state: State) => unknown, unknown]>([
   ["compares two sets", ({ set, other }) => isDeepStrictEqual(set, other), true],
   ["copies the fields of a map", ({ map }) => Object.keys(Object.assign({}, map)), ["isView"]],
   ["turns a map into JSON", ({ map }) => JSON.stringify(map), "{}"],
-])("code that %s warns, and keeps the outcome that logs have", async (_, use, outcome) => {
-  const warnings = await collectWarnings(() => expect(use(viewOf(createState()))).toEqual(outcome));
+])("code that %s fails, but keeps the outcome that earlier logs have", async (_, use, outcome) => {
+  const machine = defineMachine({ initial: createState(), commands: { use: (state) => use(state as State) } });
+  const replica = await new Ensemble(1).deploy(1, machine);
+  const calls = [replica.commands.use(), replica.commands.use(), replica.read((state) => use(state as State))];
+  await Promise.all(calls.map((call) => expect(call).rejects.toThrow("copyState")));
+  const earlier = new TypedCompanion(machine as never, { stopsOnDifference: true, closeSnapshotMs: 0 });
+  const request = Buffer.from(encodeCall("use", [])).toString();
+  const warnings = await collectWarnings(() => {
+    const answer = earlier.apply(1n, Buffer.from(`${request.slice(0, -1)},["at",5]]`));
+    expect(decodeAnswer(answer)).toEqual(outcome);
+  });
   expect(warnings).toEqual([expect.stringContaining("copyState")]);
 });
 
@@ -95,4 +108,31 @@ test("changes that differ have different hashes", () => {
     return draft.prepareCommit().hash;
   });
   expect(new Set(hashes).size).toBe(changes.length);
+});
+
+test("a leader logs no strict call while a member runs a release that would ignore the mark", async () => {
+  const machine = defineMachine({ initial: createState(), commands: { print: ({ map }) => JSON.stringify(map) } });
+  const ensemble = new Ensemble(3);
+  const [leader, follower] = await ensemble.deployAll(machine);
+  const { id } = follower.status();
+  const rewrite = (bytes: Uint8Array): Uint8Array =>
+    Buffer.from(
+      Buffer.from(bytes)
+        .toString("latin1")
+        .replace(/,"isStrict":true,"timeMs":\d+/, ""),
+      "latin1",
+    );
+  const transport: Transport = {
+    attach: (...given) => {
+      const port = ensemble.network.transport.attach(...given);
+      const send: typeof port.send = (to, link, message) =>
+        port.send(to, link, message.kind === "greeting" ? { ...message, bytes: rewrite(message.bytes) } : message);
+      return { ...port, send };
+    },
+  };
+  await (await ensemble.deploy(id, machine, { transport })).read(() => undefined);
+  await ensemble.close(id);
+  await collectWarnings(async () => expect(await leader.commands.print()).toBe("{}"));
+  const upgraded = await ensemble.deploy(id, machine);
+  await collectWarnings(() => expect(upgraded.commands.print()).rejects.toThrow("copyState"));
 });

@@ -261,7 +261,7 @@ function dispatch(state: SlotState, input: Input<ReplicaMessage>): void {
     case "propose": {
       const { proposal, client, sequence, payload, members } = input;
       const made = { client, sequence, payload };
-      return state.proposals.add(proposal, members === undefined ? made : { ...made, members });
+      return state.proposals.add(proposal, members === undefined ? made : { ...made, members }, input.spare);
     }
     case "submit":
       return state.proposals.addUnnamed(input.payload);

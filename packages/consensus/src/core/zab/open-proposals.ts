@@ -1,3 +1,4 @@
+import { copyBytes } from "@tutti/stdx";
 import type { EffectsBuffer } from "../effects.ts";
 import { requestKey, unnamedClient, type Entry, type ProposalRequest } from "../entry.ts";
 import type { LogMirror } from "../log-mirror.ts";
@@ -8,7 +9,9 @@ import type { Zxid } from "../zxid.ts";
 
 interface OpenProposal {
   readonly proposal: number;
-  readonly request: ProposalRequest;
+  request: ProposalRequest;
+  /** The payload for another attempt. undefined: a loss ends the proposal. */
+  readonly spare: Uint8Array | undefined;
   /** Epoch in which the proposal was sent to a leader; undefined while it waits here. */
   sentEpoch: number | undefined;
   /** True if the proposal was sent more than once. A refusal of one copy does not end it then. */
@@ -28,7 +31,7 @@ const none: readonly never[] = [];
  * A proposal that is sent to the leader of epoch e can only be committed as an entry of epoch e. Once the replica is in
  * step with a leader again, its log holds all entries of earlier epochs that can ever be committed. So each proposal
  * sent before is either in the log and will be committed, or lost. Its outcome becomes known as soon as the replica
- * finds a leader.
+ * finds a leader. A lost proposal with a spare payload waits again, before all later ones, so that the order stays.
  */
 export class OpenProposals {
   /** By the number of the proposal, which grows. */
@@ -53,7 +56,7 @@ export class OpenProposals {
   }
 
   /** Adds a proposal. Ends it as `overloaded` if too many are open. */
-  add(proposal: number, request: ProposalRequest): void {
+  add(proposal: number, request: ProposalRequest, spare?: Uint8Array): void {
     if (this.#byRequest.get(request) !== undefined || this.#open.size >= this.#waitingMax) {
       this.#out.outcome({ kind: "lost", proposal, reason: "overloaded" });
       return;
@@ -61,6 +64,7 @@ export class OpenProposals {
     const open = {
       proposal,
       request,
+      spare,
       sentEpoch: undefined,
       isResent: false,
       isCovered: false,
@@ -159,12 +163,32 @@ export class OpenProposals {
     if (handedOver.length === 0) return;
     const logged = new Set(log.after(delivered).map((entry) => requestKey(entry)));
     for (const open of handedOver) {
-      if (logged.has(requestKey(open.request))) continue;
-      this.#close(open);
-      // If a snapshot was installed, only the table of answers can tell. It also answers "never applied".
-      if (restored) this.#out.outcome({ kind: "answered", proposal: open.proposal, position: delivered });
-      else this.#out.outcome({ kind: "lost", proposal: open.proposal, reason: "superseded" });
+      if (!logged.has(requestKey(open.request))) this.#supersede(open, restored ? delivered : undefined);
     }
+    this.#sortWaiting();
+  }
+
+  /**
+   * Handles a proposal that is not in the log. `coveredAt` is the position of an installed snapshot that may include it.
+   * Then only the table of answers can tell, also "never applied".
+   */
+  #supersede(open: OpenProposal, coveredAt: Zxid | undefined): void {
+    const { proposal, request, spare } = open;
+    if (spare !== undefined) {
+      // The leader recognizes a request that is applied. Its `prepare` owns the bytes that it gets.
+      open.request = { ...request, payload: copyBytes(spare) };
+      open.sentEpoch = undefined;
+      open.isResent = false;
+      return this.#wait(open);
+    }
+    this.#close(open);
+    if (coveredAt === undefined) this.#out.outcome({ kind: "lost", proposal, reason: "superseded" });
+    else this.#out.outcome({ kind: "answered", proposal, position: coveredAt });
+  }
+
+  /** Puts the proposals that wait again before the later ones. */
+  #sortWaiting(): void {
+    this.#waiting = this.#open.values().filter(({ isWaiting }) => isWaiting);
   }
 
   /** Sends the proposals of `epoch` again, because they may not have arrived. The leader recognizes those that have. */
@@ -174,6 +198,7 @@ export class OpenProposals {
       open.isResent = true;
       this.#wait(open);
     }
+    this.#sortWaiting();
   }
 
   /** Marks all open proposals, because an installed snapshot may include them. */
@@ -186,11 +211,10 @@ export class OpenProposals {
    */
   settleBefore(epoch: number, delivered: Zxid): void {
     for (const open of this.#open.values()) {
-      if (open.sentEpoch === undefined || open.sentEpoch >= epoch) continue;
-      this.#close(open);
-      if (open.isCovered) this.#out.outcome({ kind: "answered", proposal: open.proposal, position: delivered });
-      else this.#out.outcome({ kind: "lost", proposal: open.proposal, reason: "superseded" });
+      if (open.sentEpoch !== undefined && open.sentEpoch < epoch)
+        this.#supersede(open, open.isCovered ? delivered : undefined);
     }
+    this.#sortWaiting();
   }
 
   #close(open: OpenProposal): void {

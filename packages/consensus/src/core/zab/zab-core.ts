@@ -276,12 +276,16 @@ function dispatch(state: ZabState, input: Input<ReplicaMessage>): void {
       if (input.snapshot.position > state.log.snapshot.position) state.log.saveSnapshot(input.snapshot);
       return;
     case "propose":
-      return state.proposals.add(input.proposal, {
-        client: input.client,
-        sequence: input.sequence,
-        payload: input.payload,
-        ...(input.members === undefined ? {} : { members: input.members }),
-      });
+      return state.proposals.add(
+        input.proposal,
+        {
+          client: input.client,
+          sequence: input.sequence,
+          payload: input.payload,
+          ...(input.members === undefined ? {} : { members: input.members }),
+        },
+        input.spare,
+      );
     case "submit":
       return state.proposals.addUnnamed(input.payload);
     case "report":

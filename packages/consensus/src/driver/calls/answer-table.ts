@@ -99,6 +99,11 @@ export class AnswerTable {
     return sequence <= known.newestSequence - this.#perClientMax ? "expired" : undefined;
   }
 
+  /** Returns the highest applied sequence of a client; 0 if the client is unknown. */
+  newestSequenceOf(client: bigint): number {
+    return this.#clients.get(client)?.newestSequence ?? 0;
+  }
+
   #isDropped(client: bigint): boolean {
     return (
       client <= this.#evicted.floor && !this.#clients.has(client) && this.#evicted.sequenceOf(client) === undefined

@@ -30,7 +30,7 @@ export class EvictedClients {
     if (sequences.size >= this.#countMax / 2) {
       const effect = `above ${this.#countMax}, requests of the lowest ids end with proposal-expired`;
       warnLate(
-        "TUTTI_LIKELY_MISTAKE",
+        "TUTTI_OPERATION",
         `request.client has had ${this.#countMax / 2} values or more; ${effect}. Reuse ids, or let them increase`,
       );
     }

@@ -24,8 +24,8 @@ const sequenceKind = kinds.count(1);
 interface CallParts {
   readonly runner: MachineRunner;
   readonly machine: AsyncMachine;
-  /** True if no caller changes a request after proposing it. */
-  readonly ownsRequests: boolean;
+  /** True for a typed machine. Nothing changes its requests, and each is sent again until it is applied. */
+  readonly isTyped: boolean;
   readonly settings: DriverSettings;
   readonly context: CallContext;
   readonly counts: { proposed: number; lost: number };
@@ -40,11 +40,9 @@ interface OpenCall {
 }
 
 interface OpenProposal extends Waiting<ProposeResult>, OpenCall {
-  /** The number of its present attempt in the core. */
-  proposal: number;
+  /** Its number in the core. */
+  readonly proposal: number;
   readonly request: RequestId;
-  /** The bytes for another attempt. undefined: a loss ends the call, because no other attempt can have its id. */
-  readonly repeat: Uint8Array | undefined;
   /** Set when the request is applied here. The table may drop its copy before the caller gets the answer. */
   answer: Answer | "expired" | undefined;
   /** Set if the leader already knew the request. This replica's table has the answer once this position is applied. */
@@ -117,7 +115,7 @@ export class OpenCalls {
     if (known !== undefined && this.#parts.context.stoppedBy() === undefined) return Promise.resolve(resultOf(known));
     const { client, sequence } = name;
     let open: OpenProposal | undefined;
-    const payload = this.#parts.ownsRequests ? request : this.#copyOf(request);
+    const payload = this.#parts.isTyped ? request : this.#copyOf(request);
     const end = (): void => {
       // A refused duplicate has no entries. The one under its name belongs to the first call.
       if (open === undefined || this.#proposals.get(open.proposal) === undefined) return;
@@ -139,7 +137,6 @@ export class OpenCalls {
         reject,
         graceMs,
         request: name,
-        repeat: options.request === undefined || members !== undefined ? undefined : this.#spareOf(payload),
         answer: undefined,
         answeredAt: undefined,
         hasOutcome: false,
@@ -147,7 +144,10 @@ export class OpenCalls {
       this.#proposals.set(proposal, open);
       this.#byRequest.set(name, open);
       this.#parts.counts.proposed += 1;
-      const input = { kind: "propose", proposal, client, sequence, payload } as const;
+      // An attempt with the caller's id may still wait on another member, so no error could say that it is never applied.
+      const isRepeated = members === undefined && (this.#parts.isTyped || options.request !== undefined);
+      const spare = isRepeated ? this.#spareOf(payload) : undefined;
+      const input = { kind: "propose", proposal, client, sequence, payload, spare } as const;
       this.#parts.stepSoon(members === undefined ? input : { ...input, members });
     });
   }
@@ -158,7 +158,7 @@ export class OpenCalls {
 
   /** `prepare` owns the bytes that it gets. */
   #spareOf(payload: Uint8Array): Uint8Array {
-    return this.#parts.machine.prepare === undefined ? payload : copyBytes(payload);
+    return this.#parts.isTyped || this.#parts.machine.prepare === undefined ? payload : copyBytes(payload);
   }
 
   #nextRequest(): RequestId {
@@ -224,7 +224,7 @@ export class OpenCalls {
       this.#parts.counts.lost += 1;
       const key = requestKey(open.request);
       if (outcome.reason !== "overloaded")
-        return this.#lose(open, `request ${key} was lost (${outcome.reason}) and will never be applied`);
+        return open.reject(new ConsensusError("proposal-lost", `request ${key} was lost, and will never be applied`));
       open.reject(
         new ConsensusError(
           "overloaded",
@@ -234,21 +234,6 @@ export class OpenCalls {
     } else if (open.answer !== undefined) {
       end(open, open.answer);
     }
-  }
-
-  /**
-   * Ends a call whose attempt is lost, unless the caller has chosen its id. An attempt with that id may still wait on
-   * another member, so no error could say that the request is never applied. It is proposed again instead.
-   */
-  #lose(open: OpenProposal, message: string): void {
-    const { repeat, request } = open;
-    if (repeat === undefined) return open.reject(new ConsensusError("proposal-lost", message));
-    // The caller may have stopped waiting since the outcome.
-    if (this.#proposals.get(open.proposal) === undefined) return;
-    this.#proposals.delete(open.proposal);
-    const proposal = (this.#calls += 1);
-    this.#proposals.set(proposal, Object.assign(open, { proposal, answeredAt: undefined, hasOutcome: false }));
-    this.#parts.stepSoon({ kind: "propose", proposal, ...request, payload: this.#spareOf(repeat) });
   }
 
   /** undefined: the request is not applied here. */
@@ -262,7 +247,7 @@ export class OpenCalls {
       this.#answered.delete(open);
       const known = this.#answerOf(open);
       const key = requestKey(open.request);
-      if (known === undefined) this.#lose(open, `request ${key} was never applied`);
+      if (known === undefined) open.reject(new ConsensusError("proposal-lost", `request ${key} was never applied`));
       else end(open, known);
     }
     for (const open of this.#positioned) {

@@ -3,7 +3,7 @@ import { ConsensusError } from "../../consensus-error.ts";
 import type { Answer } from "./answer-table.ts";
 import type { ProposeResult } from "../replica.ts";
 
-/** Returns the result of an applied request. Throws if the state machine rejected it, or if the result has expired. */
+/** Returns the result of an applied request. Throws if the state machine rejected it, or if the result is expired or invalid. */
 export function resultOf(known: Answer | "expired"): ProposeResult {
   if (known === "expired" || known.isUnknown === true) {
     throw new ConsensusError("proposal-expired", "the result of this request has expired", {
@@ -18,5 +18,7 @@ export function resultOf(known: Answer | "expired"): ProposeResult {
       cause: thrown,
     });
   }
-  return { position, answer };
+  if (answer instanceof Uint8Array) return { position, answer };
+  const rule = `apply must return a Uint8Array or nothing, got a value of type ${typeof answer}`;
+  throw new ConsensusError("machine-failed", `the request is applied, but ${rule}`, { maybeApplied: true });
 }

@@ -1,4 +1,4 @@
-import { copyBytes, isError, messageOf, showValue, warnLate } from "@tutti/stdx";
+import { copyBytes, isError, messageOf, showValue } from "@tutti/stdx";
 import { ConsensusError } from "../../consensus-error.ts";
 import type { Entry } from "../../core/entry.ts";
 import { formatZxid, type Zxid } from "../../core/zxid.ts";
@@ -66,12 +66,8 @@ const nothing = new Uint8Array(0);
 
 function answered(machine: AsyncMachine, answer: Uint8Array | undefined): Applied {
   if (answer instanceof Uint8Array) return { answer: ownBytes(machine, answer) };
-  if (answer === undefined) return { answer: nothing };
-  warnLate(
-    "TUTTI_LIKELY_MISTAKE",
-    `apply must return a Uint8Array or nothing, got a value of type ${typeof answer}; snapshots do not keep such answers`,
-  );
-  return { answer };
+  // The transaction is applied, so another value fails only its call: see `resultOf`.
+  return { answer: answer === undefined ? nothing : answer };
 }
 
 function failed(machine: AsyncMachine, zxid: Zxid, thrown: unknown): Applied {

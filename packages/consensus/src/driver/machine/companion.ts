@@ -1,4 +1,3 @@
-import type { WarningCode } from "@tutti/stdx";
 import type { ConsensusError } from "../../consensus-error.ts";
 import type { NodeId, Snapshot } from "../../core/entry.ts";
 import type { Clock } from "../../ports/clock.ts";
@@ -21,7 +20,9 @@ export interface CompanionHost extends Pick<Replica, "status" | "config" | "subm
   announce(): void;
   /** Sends bytes to a member's companion, or loses them with the link. Resolves when the link can take more. */
   send(to: NodeId, note: Uint8Array): Promise<void> | undefined;
-  warn(code: WarningCode, message: string): void;
+  /** Passes the leadership to a member. Call it from `tick`. undefined: there is no successor. */
+  handOver(to: NodeId | undefined): void;
+  warn(message: string): void;
   /** Runs a function when the replica emits its events. */
   report(emit: () => void): void;
   /**

@@ -10,8 +10,9 @@ const rule = "openReplica: restore([]) must load the initial state";
 /**
  * Gives the machine its initial state, because it may keep data outside the process.
  *
- * Earlier releases did not do this, so a synchronous `restore` may mishandle an empty list. Where that is evident, the
- * machine gets its previous state back, and the result is `kept`.
+ * A synchronous `restore` that evidently mishandles an empty list fails the start. Earlier releases accepted that, and
+ * their logs begin with the state of the constructor. For these, the machine gets that state back, and the result is
+ * `kept`.
  */
 export async function resetMachine(
   machine: AsyncMachine,
@@ -32,12 +33,11 @@ export async function resetMachine(
     if (machine.restore === undefined) throw new Error("the machine has no restore");
     restoring = machine.restore([]);
   } catch (thrown) {
-    if (isNeeded) throw thrown;
     failure = messageOf(thrown);
-    warnLate(
-      "TUTTI_REPEATED_DATA",
-      `${rule}, but failed (${failure}); a state that outlives the process gets its transactions twice`,
-    );
+    if (isNeeded || isLogEmpty || (await mark.isSet()))
+      throw new ConsensusError("machine-failed", `${rule}, but failed: ${failure}`, { cause: thrown });
+    const effect = "a state that outlives the process gets its transactions twice";
+    warnLate("TUTTI_OPERATION", `${rule}, but failed (${failure}); ${effect}`);
   }
   if (isPromise(restoring)) {
     await Promise.resolve(restoring).catch((thrown: unknown) => {
@@ -54,14 +54,17 @@ export async function resetMachine(
   // A state that outlived the process looks the same as an initial state that `restore` has lost. Only the mark tells
   // them apart.
   if (failure === undefined && after !== undefined && !isLogEmpty && (await mark.isSet())) return "reset";
-  if (failure === undefined) {
-    const remedy = isLogEmpty
-      ? ""
-      : ", and the log is applied to it; if that state is kept on disk, remove it before the start";
-    warnLate(
-      "TUTTI_LIKELY_MISTAKE",
-      `${rule}, but changed it; the machine keeps the state that it had before${remedy}`,
+  const remedy = "if that state is kept on disk, remove it before the start";
+  if (isLogEmpty) {
+    const problem = "but its result differs from the state that the machine had before";
+    throw new ConsensusError(
+      "machine-failed",
+      `${rule}, ${problem}; let the constructor create the same state, or, ${remedy}`,
     );
+  }
+  if (failure === undefined) {
+    const effect = "the machine keeps the state that it had before, and the log is applied to it";
+    warnLate("TUTTI_OPERATION", `${rule}, but changed it; ${effect}; ${remedy}`);
   }
   await machine.restore?.(before);
   return "kept";

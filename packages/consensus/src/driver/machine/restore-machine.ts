@@ -1,4 +1,3 @@
-import { warnLate } from "@tutti/stdx";
 import { ConsensusError } from "../../consensus-error.ts";
 import type { Zxid } from "../../core/zxid.ts";
 import type { AsyncMachine } from "./machine.ts";
@@ -33,8 +32,5 @@ export async function restoreFromStream(
   const rule = "restoreStream must resolve after it has read the chunks";
   if (reads.isInFlight) throw new ConsensusError("machine-failed", `${rule}, but its last read has not succeeded`);
   if (!reads.hasStarted && (await chunks.next()).done !== true)
-    warnLate(
-      "TUTTI_LIKELY_MISTAKE",
-      `restoreStream has not read the snapshot, so the state may be incomplete; ${rule}`,
-    );
+    throw new ConsensusError("machine-failed", `${rule}, but it has read none`);
 }

@@ -14,18 +14,14 @@ import { shorten } from "../shorten.ts";
 import type { SingleCode, WarningCode } from "./warning-code.ts";
 
 /**
- * The missing codes report background work, cleanups after commits, the state
- * of replicas, consumers of topics, and calls of executors.
+ * The missing codes report background work, cleanups after commits,
+ * consumers of topics, and calls of executors.
  */
 const failableCodes: readonly SingleCode[] = warningCodes.filter(
   (code) =>
     code !== "TUTTI_OPERATION" &&
     code !== "TUTTI_SKIPPED_RECORDS" &&
     code !== "TUTTI_UNCLEAR_COMMIT" &&
-    code !== "TUTTI_DIFFERENT_STATE" &&
-    code !== "TUTTI_STATE_VIEW" &&
-    code !== "TUTTI_DAMAGED_FILE" &&
-    code !== "TUTTI_CLOCK_AHEAD" &&
     code !== "TUTTI_DIFFERENT_VERSION" &&
     code !== "TUTTI_COPIED_BUFFER" &&
     code !== "TUTTI_COPIED_MODULE_DATA",
