@@ -139,6 +139,8 @@ export { runEnsembleCommand } from "./operator/run-ensemble-command.ts";
 export { type AddressFormat, createServerRoster, type ServerRoster } from "./operator/server-roster.ts";
 export { voteMetrics } from "./operator/ensemble-votes.ts";
 export { warnOfOtherOwner } from "./operator/directory-owner.ts";
+export { connectionsWithin, readFileLimit } from "./operator/file-limit.ts";
+export { FileShortage } from "./driver/file-shortage.ts";
 export { startWithSpace, surviveFullDisk } from "./operator/survive-full-disk.ts";
 export { startWhenResolved } from "./operator/start-when-resolved.ts";
 export type { Logger } from "./ports/logger.ts";

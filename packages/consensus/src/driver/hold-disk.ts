@@ -1,4 +1,5 @@
 import type { Disk, DiskFile } from "../ports/disk.ts";
+import { FileShortage } from "./file-shortage.ts";
 
 /** Counts of the operations that change a disk. */
 export interface DiskActivity {
@@ -10,6 +11,7 @@ export interface DiskActivity {
 export interface HeldDisk {
   readonly disk: Disk;
   readonly activity: DiskActivity;
+  readonly shortage: FileShortage;
   /** Closes the files that an error left open, and releases the lock. Never rejects. */
   readonly release: () => Promise<void>;
 }
@@ -19,6 +21,8 @@ export async function holdDisk(disk: Disk): Promise<HeldDisk> {
   const lock = await disk.lock?.();
   const files = new Set<DiskFile>();
   const activity = { started: 0, finished: 0 };
+  const shortage = new FileShortage();
+  const openReader = disk.openReader?.bind(disk);
   const finish = (): void => void (activity.finished += 1);
   const counted = <T>(operation: Promise<T>): Promise<T> => {
     activity.started += 1;
@@ -26,7 +30,7 @@ export async function holdDisk(disk: Disk): Promise<HeldDisk> {
     return operation;
   };
   const open = async (name: string): Promise<DiskFile> => {
-    const file = await counted(disk.open(name));
+    const file = await counted(shortage.run(() => disk.open(name)));
     files.add(file);
     const writeDurably = file.writeDurably?.bind(file);
     return {
@@ -41,14 +45,15 @@ export async function holdDisk(disk: Disk): Promise<HeldDisk> {
   return {
     disk: {
       open,
-      list: () => disk.list(),
-      read: (name) => disk.read(name),
-      ...(disk.openReader && { openReader: disk.openReader.bind(disk) }),
+      list: () => shortage.run(() => disk.list()),
+      read: (name) => shortage.run(() => disk.read(name)),
+      ...(openReader && { openReader: (name: string) => shortage.run(() => openReader(name)) }),
       rename: (source, target) => counted(disk.rename(source, target)),
       remove: (name) => counted(disk.remove(name)),
-      syncDirectory: () => counted(disk.syncDirectory()),
+      syncDirectory: () => counted(shortage.run(() => disk.syncDirectory())),
     },
     activity,
+    shortage,
     release: async () => {
       // Ignore errors here. The call that failed has already reported them.
       await Promise.allSettled([...files].map((file) => file.close()));

@@ -181,7 +181,7 @@ async function checkAndOpen(options: ReplicaOptions<AsyncMachine>): Promise<Repl
 }
 
 async function openOn(
-  { disk, activity, release }: HeldDisk,
+  { disk, activity, shortage, release }: HeldDisk,
   options: ReplicaOptions<AsyncMachine>,
   settings: DriverSettings,
 ): Promise<ReplicaDriver> {
@@ -232,6 +232,7 @@ async function openOn(
       wal: { ...wal, report, recovered, close },
       runner,
       activity,
+      shortage,
       identity,
     });
   } catch (thrown) {

@@ -78,6 +78,7 @@ import { ReplicaControls } from "./replica-controls.ts";
 import { restatesMembers } from "../history/history-record.ts";
 import { OpenCalls } from "./calls/open-calls.ts";
 import { OvertakenCalls } from "./calls/overtaken-calls.ts";
+import type { FileShortage } from "./file-shortage.ts";
 
 export interface DriverSettings extends SnapshotLimits, ProgressLimits {
   readonly members: Members;
@@ -90,6 +91,7 @@ export interface DriverParts {
   /** Has loaded the recovered snapshot. */
   readonly runner: MachineRunner;
   readonly activity: DiskActivity;
+  readonly shortage: FileShortage;
   readonly identity: IdentityStore;
 }
 
@@ -104,6 +106,7 @@ export class ReplicaDriver implements Replica {
   readonly #companion: Companion | undefined;
   readonly #wal: Omit<Wal, "recovered">;
   readonly #writer: LogWriter;
+  readonly #shortage: FileShortage;
   readonly #progress: ProgressWatch;
   readonly #identity: IdentityStore;
   readonly #keeper: HistoryKeeper;
@@ -143,6 +146,11 @@ export class ReplicaDriver implements Replica {
     const { clock } = settings;
     this.#logger = options.logger;
     this.#identity = identity;
+    this.#shortage = parts.shortage;
+    this.#shortage.waiting = {
+      after: (delayMs, run) => clock.after(delayMs, run),
+      warn: (message) => this.#warn(message),
+    };
     this.#settings = settings;
     this.#machine = machine;
     this.#runner = runner;
@@ -657,6 +665,7 @@ export class ReplicaDriver implements Replica {
     if (this.#error !== undefined) return;
     this.#error = error;
     this.#stopTicks();
+    this.#shortage.waiting = undefined;
     this.#limit.release();
     this.#keeper.endProbation();
     this.#held = [];

@@ -1,4 +1,4 @@
-import { assert, isOutOfSpace } from "@tutti/stdx";
+import { assert } from "@tutti/stdx";
 import type { Epochs, Write } from "../core/effects.ts";
 import type { Snapshot } from "../core/entry.ts";
 import type { RecoveredState } from "../core/replica-core.ts";
@@ -20,6 +20,7 @@ import { snapshotName, type SnapshotHead } from "./snapshot-file.ts";
 import { openSnapshot, type SnapshotReader } from "./snapshot-reader.ts";
 import { SnapshotWriter } from "./snapshot-writer.ts";
 import { removeUnused, setAsideUnused, writeDamageNote } from "./unused-files.ts";
+import { isShortage } from "./is-shortage.ts";
 
 export interface WalOptions extends RecoverOptions {
   readonly disk: Disk;
@@ -325,8 +326,8 @@ class WalWriter {
    */
   async #beginSegment(name: string, content: Uint8Array): Promise<{ file: DiskFile; capacity: number }> {
     const spare = await this.#spare?.catch(async (thrown: unknown) => {
-      // The disk may have been full long ago. A new file takes the place of that one.
-      if (!isOutOfSpace(thrown)) throw thrown;
+      // The shortage may have ended long ago. A new file takes the place of that one.
+      if (!isShortage(thrown)) throw thrown;
       await this.#disk.remove(spareName);
       return undefined;
     });

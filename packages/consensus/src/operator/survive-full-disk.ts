@@ -1,5 +1,6 @@
 import { createBackoff, isError, isOutOfSpace, retry, type RetryPolicy } from "@tutti/stdx";
 import type { Logger } from "../ports/logger.ts";
+import { isShortage } from "../log/is-shortage.ts";
 
 /** A server from one start to its stop. */
 interface Run {
@@ -23,11 +24,16 @@ interface SurvivingServer<Server> extends Run {
   readonly change: <Result>(name: string, apply: (server: Server) => Result) => Result;
 }
 
-const fullDisk = "the disk is full; this server recovers from its log when there is space";
 const restartPolicy: RetryPolicy = { firstDelayMs: 100, delayMsMax: 2000 };
 
+function describeShortage(error: unknown): string {
+  return isOutOfSpace(error)
+    ? "the disk is full; this server recovers from its log when there is space"
+    : "no file descriptor is free; this server starts when there are some";
+}
+
 /**
- * Repeats the first start of a server while its disk is full. Returns undefined if the signal ends the wait.
+ * Repeats the first start of a server while it lacks disk space or descriptors. Returns undefined if the signal ends the wait.
  * @internal
  */
 export async function startWithSpace<Server>(
@@ -37,13 +43,13 @@ export async function startWithSpace<Server>(
 ): Promise<Server | undefined> {
   let hasWarned = false;
   const isRetryable = (thrown: unknown): boolean => {
-    if (!isOutOfSpace(thrown) || signal.aborted) return false;
-    if (!hasWarned) logger.warn(fullDisk);
+    if (!isShortage(thrown) || signal.aborted) return false;
+    if (!hasWarned) logger.warn(describeShortage(thrown));
     hasWarned = true;
     return true;
   };
   return retry(start, { ...restartPolicy, signal, isRetryable }).catch((thrown: unknown) => {
-    if (signal.aborted && (isOutOfSpace(thrown) || thrown === signal.reason)) return undefined;
+    if (signal.aborted && (isShortage(thrown) || thrown === signal.reason)) return undefined;
     throw thrown;
   });
 }
@@ -79,9 +85,9 @@ export function surviveFullDisk<Server extends Run>(
   };
   const stopped = first.stopped.then(async (firstError) => {
     let error = firstError;
-    while (isOutOfSpace(error)) {
-      if (state.problem === undefined) logger?.warn(fullDisk);
-      state.problem = fullDisk;
+    while (isShortage(error)) {
+      if (state.problem === undefined) logger?.warn(describeShortage(error));
+      state.problem = describeShortage(error);
       error = (await backoff.wait()) ? await runAgain().catch((thrown: unknown) => thrown) : undefined;
     }
     if (state.problem !== undefined && isError(error)) logger?.error(error.message);

@@ -3,8 +3,8 @@
  * with every fault that a disk can have. Names are plain file names without directories.
  *
  * Contract: a write is durable once `sync` of its file has resolved. A new or renamed file is durable once
- * `syncDirectory` has resolved. Every rejection is final. The log never retries a failed sync, because the kernel may
- * have dropped the pages that it could not write.
+ * `syncDirectory` has resolved. Every rejection is final, except `EMFILE` and `ENFILE`, after which a running replica
+ * repeats the call. The log never retries a failed sync, because the kernel may have dropped the pages that it could not write.
  */
 export interface Disk {
   /** Returns the names of all files. */

@@ -75,6 +75,8 @@ export class SimHost {
   stalledUntilMs = 0;
   /** True while the disk is full. */
   isFull = false;
+  /** True while no file can be opened, because no descriptor is free. */
+  lacksDescriptors = false;
   /** True if the next sync fails. */
   isSyncBroken = false;
   /** Number of failed disk operations. */
@@ -120,7 +122,7 @@ export class SimHost {
       get isAlive() {
         return turns.isAlive;
       },
-      storage: diskOf(turns, this.disk, (change) => {
+      storage: diskOf(turns, this.#withDescriptors(), (change) => {
         this.#calls += change;
       }),
       transport: this.#transportOf(turns, () => process),
@@ -138,6 +140,7 @@ export class SimHost {
     if (running === undefined) return;
     this.#running = undefined;
     running.turns.end();
+    this.lacksDescriptors = false;
     const { wire, peers } = this.#options;
     peers.delete(this.id);
     if (wire.kind === "messages") wire.network.nodeDown(this.id);
@@ -170,6 +173,22 @@ export class SimHost {
     this.end("power");
     this.disk.wipe();
     this.#options.onFact("has a new disk");
+  }
+
+  /** Returns the disk as a process uses it. An open that fails for lack of a descriptor has no effect. */
+  #withDescriptors(): SimDisk {
+    const { disk } = this;
+    const opening =
+      <Args extends unknown[], Result>(operation: (...args: Args) => Promise<Result>) =>
+      (...args: Args): Promise<Result> =>
+        this.lacksDescriptors ? Promise.reject(new Error("EMFILE: too many open files")) : operation(...args);
+    return {
+      ...disk,
+      open: opening((name: string) => disk.open(name)),
+      read: opening((name: string) => disk.read(name)),
+      list: opening(() => disk.list()),
+      syncDirectory: opening(() => disk.syncDirectory()),
+    };
   }
 
   #cutPower(): void {

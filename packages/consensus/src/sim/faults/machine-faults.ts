@@ -14,7 +14,7 @@ interface FaultScene {
    * votes again.
    */
   readonly mayDamage: (id: NodeId) => boolean;
-  /** A further kind of fault changes the run of every seed, so this one is optional. */
+  /** A further kind of fault changes the run of every seed, so those of lost files and descriptors are optional. */
   readonly losesFiles: boolean;
 }
 
@@ -74,6 +74,14 @@ export function machineFaults({ world, nodes, mayDamage, losesFiles }: FaultScen
       });
       return true;
     }),
+    fault("noDescriptors", (node, chance) => {
+      if (!isRunning(node)) return false;
+      node.host.lacksDescriptors = true;
+      later(20 + chance.nextUnit() * 500, () => {
+        node.host.lacksDescriptors = false;
+      });
+      return true;
+    }),
     fault("diskSlow", (node, chance) => {
       const untilMs = world.nowMs + chance.nextUnit() * 600;
       node.host.slow = { untilMs, factor: 10 + chance.nextBelow(100) };
@@ -122,7 +130,7 @@ export function machineFaults({ world, nodes, mayDamage, losesFiles }: FaultScen
       world.network.breakLink(node.id, other, 100 + chance.nextBelow(1500));
       return true;
     }),
-  ].filter(({ kind }) => losesFiles || kind !== "lostFiles");
+  ].filter(({ kind }) => losesFiles || (kind !== "lostFiles" && kind !== "noDescriptors"));
 }
 
 /** Deletes, truncates or flips one file, or all files of one kind. */

@@ -112,7 +112,10 @@ export interface StackOptions<M extends Machine> {
    * Default false.
    */
   readonly machineForms?: boolean;
-  /** Also deletes and truncates the files of a replica, singly or all of a kind. Default false. */
+  /**
+   * Also deletes and truncates the files of a replica, singly or all of a kind, and lets opens of files fail for
+   * a while. Default false.
+   */
   readonly losesFiles?: boolean;
   /**
    * Also closes replicas under load, and starts them with other limits, sizes of segments and intervals of snapshots.

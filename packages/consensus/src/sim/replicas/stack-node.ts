@@ -24,6 +24,7 @@ import type { Trace } from "../trace.ts";
 import { type Ballast, withBallast } from "./with-ballast.ts";
 import { createWitness, type Digests, encodeRequest, type Witness } from "./witness.ts";
 import { reportingRecords } from "./sim-protocols.ts";
+import { isOutOfFiles } from "../../log/is-shortage.ts";
 
 /** Settings that may differ between the members of an ensemble. */
 export interface OwnSettings {
@@ -134,7 +135,7 @@ export class StackNode<M extends Machine> extends SimVictim {
     const closeAndStart = async (): Promise<void> => {
       this.#running = undefined;
       await replica.close().catch((thrown: unknown) => {
-        if (this.host.failureCount === this.#failuresBefore) throw thrown;
+        if (this.host.failureCount === this.#failuresBefore && !isOutOfFiles(thrown)) throw thrown;
       });
       if (!process.isAlive) return;
       assert(this.open.size === 0, `the close of replica ${this.id} ends its calls`);
