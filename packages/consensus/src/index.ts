@@ -139,7 +139,7 @@ export { runEnsembleCommand } from "./operator/run-ensemble-command.ts";
 export { type AddressFormat, createServerRoster, type ServerRoster } from "./operator/server-roster.ts";
 export { voteMetrics } from "./operator/ensemble-votes.ts";
 export { warnOfOtherOwner } from "./operator/directory-owner.ts";
-export { connectionsWithin, readFileLimit } from "./operator/file-limit.ts";
+export { isOutOfFiles } from "./log/is-shortage.ts";
 export { FileShortage } from "./driver/file-shortage.ts";
 export { startWithSpace, surviveFullDisk } from "./operator/survive-full-disk.ts";
 export { startWhenResolved } from "./operator/start-when-resolved.ts";

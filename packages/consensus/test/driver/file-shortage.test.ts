@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { connectionsWithin, zab } from "../../src/index.ts";
+import { zab } from "../../src/index.ts";
 import { VirtualEnsemble } from "./virtual-ensemble.ts";
 
 test("without descriptors a replica warns and waits, and then loses no call", async () => {
@@ -27,14 +27,4 @@ test("close does not wait for a descriptor", async () => {
   await ensemble.run(200);
   await ensemble.finish(ensemble.replica(1).close());
   expect(await ensemble.replica(1).stopped).toBeUndefined();
-});
-
-test.each([
-  [undefined, 0, Infinity],
-  [64, 0, 8],
-  [128, 0, 64],
-  [1024, 256, 512],
-  [65_536, 0, 64_512],
-])("with %s descriptors, of which files take %i, a server accepts %d connections", (limit, taken, count) => {
-  expect(connectionsWithin(limit, taken)).toBe(count);
 });

@@ -2,3 +2,4 @@
 export { boundYoungGeneration } from "./bound-young-generation.ts";
 export { exitCodes, readPrivateSecret, readTextSecret, runProgram, shutdownSignal } from "./command-frame.ts";
 export { followCertificates } from "./follow-certificates.ts";
+export { connectionsWithin, readFileLimit } from "./file-limit.ts";

@@ -218,6 +218,7 @@ export class TopicTable {
 
   async close(): Promise<void> {
     this.#closing.abort();
+    this.space?.stopWaiting();
     await this.#cleaning?.catch(() => undefined);
     this.wake();
     await Promise.all(this.partitions().map((partition) => partition.log.close()));

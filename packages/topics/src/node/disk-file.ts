@@ -62,7 +62,7 @@ export class DiskFile implements LogFile {
   }
 
   static async open(files: OpenFiles, path: string, space: DiskSpace): Promise<DiskFile> {
-    const file = await files.open(path);
+    const file = await files.open(path, space.shortage);
     const { size } = await withHandle(files, file, (handle) => handle.stat());
     return new DiskFile(files, file, size, space);
   }

@@ -2,8 +2,8 @@ import { rmSync, statfsSync, statSync } from "node:fs";
 import { stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import type { Disk } from "@tutti/consensus";
-import { isOutOfSpace } from "@tutti/stdx";
+import { type Disk, FileShortage } from "@tutti/consensus";
+import { isOutOfSpace, processClock } from "@tutti/stdx";
 import type { StoreSpace } from "../ports/log-files.ts";
 import type { Logger } from "../ports/logger.ts";
 import { TopicsError } from "../topics-error.ts";
@@ -45,6 +45,8 @@ export class DiskSpace implements StoreSpace {
   readonly logSegmentBytes: number;
   /** Size of the changes between two snapshots of an ensemble. */
   readonly snapshotBytes: number;
+  /** Runs the operations that need a file descriptor. Their shortage is no reason to delete the ballast. */
+  readonly shortage: FileShortage = new FileShortage();
   readonly #directory: string;
   readonly #options: SpaceOptions;
   readonly #ballastPath: string;
@@ -68,6 +70,13 @@ export class DiskSpace implements StoreSpace {
     this.snapshotBytes = 4 * this.logSegmentBytes;
     this.#directory = directory;
     this.#options = options;
+    this.shortage.waiting = {
+      after: (delayMs, run) => {
+        if (options.signal?.aborted === true) this.stopWaiting();
+        processClock.after(delayMs, run);
+      },
+      warn: (message) => options.logger?.warn(message),
+    };
     this.#ballastPath = join(directory, "_ballast");
   }
 
@@ -195,6 +204,7 @@ export class DiskSpace implements StoreSpace {
 
   stopWaiting(): void {
     this.#isStopped = true;
+    this.shortage.waiting = undefined;
   }
 
   async close(): Promise<void> {

@@ -1,18 +1,18 @@
-import { constants, readFileSync } from "node:fs";
+import { constants } from "node:fs";
 import { type FileHandle, open } from "node:fs/promises";
+import type { FileShortage } from "@tutti/consensus";
+import { readFileLimit } from "@tutti/stdx/server";
 
-/** Returns the limit of open files of this process. Only Linux reports it cheaply. */
-function filesMaxOfProcess(): number {
-  try {
-    return Number(/^Max open files\s+(\d+)/m.exec(readFileSync("/proc/self/limits", "utf8"))?.[1] ?? 1024);
-  } catch {
-    return 1024;
-  }
+/** Returns the descriptors that log files may take. Three quarters of the limit are left for sockets and the program. */
+export function logFilesMax(): number {
+  return Math.min(16_384, Math.max(4, Math.floor((readFileLimit() ?? 1024) / 4)));
 }
 
 /** A file whose descriptor may be closed while no call uses it. */
 export interface CachedFile {
   path: string;
+  /** undefined: an open fails if the process has no free descriptor. */
+  readonly shortage: FileShortage | undefined;
   handle: FileHandle | undefined;
   opening: Promise<FileHandle> | undefined;
   /** Calls in flight. */
@@ -34,15 +34,15 @@ export class OpenFiles {
   /** Calls that wait because every descriptor is in use. */
   readonly #waiting: (() => void)[] = [];
 
-  /** By default, three quarters of the process's limit are left for sockets and for the program. */
-  constructor(countMax: number = Math.min(16_384, Math.max(4, Math.floor(filesMaxOfProcess() / 4)))) {
+  constructor(countMax: number = logFilesMax()) {
     this.#countMax = countMax;
   }
 
   /** Opens a file, and creates it if it does not exist. */
-  async open(path: string): Promise<CachedFile> {
+  async open(path: string, shortage?: FileShortage): Promise<CachedFile> {
     const file: CachedFile = {
       path,
+      shortage,
       handle: undefined,
       opening: undefined,
       userCount: 1,
@@ -83,7 +83,8 @@ export class OpenFiles {
     this.#counted.add(file);
     try {
       await closing;
-      return (file.handle = await open(file.path, constants.O_RDWR | flags));
+      const opening = (): Promise<FileHandle> => open(file.path, constants.O_RDWR | flags);
+      return (file.handle = await (file.shortage?.run(opening) ?? opening()));
     } catch (thrown) {
       this.#uncount(file);
       throw thrown;

@@ -1,5 +1,6 @@
 import { createServer, type Server, type Socket } from "node:net";
 import { createServer as createSecureServer, Server as SecureServer, TLSSocket } from "node:tls";
+import { connectionsWithin, readFileLimit } from "@tutti/stdx/server";
 import { TokenBucket } from "../../core/token-bucket.ts";
 import { fourLetterWordOf } from "../../protocol/four-letter-words.ts";
 import type { RefusalReason } from "../../ports/server-event.ts";
@@ -41,13 +42,14 @@ export interface SecureClientPort extends ClientPort {
 export type Admission = (remoteAddress: string) => RefusalReason | undefined;
 
 export function createAdmission(pipeline: Pipeline, options: ResolvedOptions): Admission {
-  const { connectionsPerAddressMax, connectionsMax, connectionThrottle } = options;
+  const { connectionsPerAddressMax, connectionThrottle } = options;
+  const connectionsMax = options.connectionsMax || connectionsWithin(readFileLimit());
   const { environment } = pipeline;
   const bucket =
     connectionThrottle === undefined ? undefined : new TokenBucket(connectionThrottle, environment.monotonicMs());
   return (remoteAddress) => {
     const { connections } = pipeline;
-    if (connectionsMax > 0 && connections.size >= connectionsMax) return "too-many";
+    if (connections.size >= connectionsMax) return "too-many";
     if (connectionsPerAddressMax > 0) {
       let count = 0;
       for (const { host } of connections.values()) if (host.remoteAddress === remoteAddress) count += 1;
@@ -57,8 +59,8 @@ export function createAdmission(pipeline: Pipeline, options: ResolvedOptions): A
   };
 }
 
-/** Maximum number of refused connections that may still send a command. */
-const refusedMax = 100;
+/** Maximum number of refused connections that may still send a command. Each takes a file descriptor. */
+const refusedMax = Math.min(100, (readFileLimit() ?? Infinity) / 16);
 
 interface Refusal {
   readonly pipeline: Pipeline;

@@ -1,5 +1,7 @@
-import { readdirSync, readFileSync, statSync } from "node:fs";
+import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
+import { isOutOfFiles } from "@tutti/consensus";
+import { readFileLimit } from "@tutti/stdx/server";
 
 /** Numbers of open files of this process; undefined where the system does not tell. */
 export interface OpenFiles {
@@ -10,9 +12,8 @@ export interface OpenFiles {
 /** Reads the open files and their limit from Linux. Both take some microseconds. */
 export function openFiles(): OpenFiles | undefined {
   try {
-    const [, limit = "0"] = /^Max open files\s+(\d+)/m.exec(readFileSync("/proc/self/limits", "utf8")) ?? [];
     // One of the entries is the directory itself.
-    return { count: readdirSync("/proc/self/fd").length - 1, countMax: Number(limit) };
+    return { count: readdirSync("/proc/self/fd").length - 1, countMax: readFileLimit() ?? 0 };
   } catch {
     return undefined;
   }
@@ -24,15 +25,27 @@ export interface DataSizes {
   readonly log: number;
 }
 
-/** Returns the sizes of the snapshots and of the log. There are only a few files. */
+/**
+ * Returns the sizes of the snapshots and of the log. There are only a few files. Both are 0 while no
+ * descriptor is free.
+ */
 export function dataSizesOf(directory: string | undefined): DataSizes {
   const sizes = { snapshots: 0, log: 0 };
   if (directory === undefined) return sizes;
-  for (const name of readdirSync(directory)) {
+  for (const name of listFiles(directory)) {
     // A file may be deleted after it was listed.
     const bytes = statSync(join(directory, name), { throwIfNoEntry: false })?.size ?? 0;
     if (name.startsWith("snapshot-")) sizes.snapshots += bytes;
     if (name.startsWith("log-")) sizes.log += bytes;
   }
   return sizes;
+}
+
+function listFiles(directory: string): readonly string[] {
+  try {
+    return readdirSync(directory);
+  } catch (thrown) {
+    if (isOutOfFiles(thrown)) return [];
+    throw thrown;
+  }
 }

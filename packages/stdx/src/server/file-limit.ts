@@ -2,10 +2,7 @@ import { readFileSync } from "node:fs";
 
 let known: number | undefined;
 
-/**
- * Returns the limit of open files of this process. undefined: it is unknown, because only Linux reports it cheaply.
- * @internal
- */
+/** Returns the limit of open files of this process. undefined: it is unknown, because only Linux reports it cheaply. */
 export function readFileLimit(): number | undefined {
   try {
     const [, limit] = /^Max open files\s+(\d+)/m.exec(readFileSync("/proc/self/limits", "utf8")) ?? [];
@@ -19,7 +16,6 @@ export function readFileLimit(): number | undefined {
 /**
  * Returns how many connections leave a server descriptors for its files, its links and Node.js. `takenCount`: the
  * descriptors that it needs besides those.
- * @internal
  */
 export function connectionsWithin(fileLimit: number | undefined, takenCount: number = 0): number {
   if (fileLimit === undefined) return Infinity;
