@@ -23,14 +23,17 @@ function isMissing(thrown: unknown): boolean {
 let filesOfProcess: OpenFiles | undefined;
 
 function logDirectoryOf(directory: string, files: OpenFiles, space: DiskSpace): LogDirectory {
+  const { shortage } = space;
   return {
-    list: () => readdir(directory),
+    list: () => shortage.run(() => readdir(directory)),
     open: (name) => space.guard(() => DiskFile.open(files, join(directory, name), space)),
     read: (name) =>
-      readFile(join(directory, name)).catch((thrown: unknown) => {
-        if (isMissing(thrown)) return undefined;
-        throw thrown;
-      }),
+      shortage
+        .run(() => readFile(join(directory, name)))
+        .catch((thrown: unknown) => {
+          if (isMissing(thrown)) return undefined;
+          throw thrown;
+        }),
     rename(source, target) {
       const from = join(directory, source);
       const to = join(directory, target);
@@ -40,7 +43,7 @@ function logDirectoryOf(directory: string, files: OpenFiles, space: DiskSpace): 
       await files.keepOpen(join(directory, name));
       await removeWithRetry(join(directory, name));
     },
-    sync: () => space.watchSync(syncDirectory(directory)),
+    sync: () => space.watchSync(shortage.run(() => syncDirectory(directory))),
   };
 }
 
@@ -66,15 +69,15 @@ export async function openFileStore(
   return {
     space,
     listDirectories: async () => {
-      const entries = await readdir(directory, { withFileTypes: true });
+      const entries = await space.shortage.run(() => readdir(directory, { withFileTypes: true }));
       return entries.filter((entry) => entry.isDirectory()).map((entry) => entry.name);
     },
     openDirectory: async (path) => {
       const opened = join(directory, path);
-      await space.guard(() => makeDirectoryDurably(opened));
+      await space.guard(() => space.shortage.run(() => makeDirectoryDurably(opened)));
       return logDirectoryOf(opened, files, space);
     },
-    removeDirectory: (path) => removeWithRetry(join(directory, path), { recursive: true }),
+    removeDirectory: (path) => space.shortage.run(() => removeWithRetry(join(directory, path), { recursive: true })),
     release: async () => {
       await space.close();
       await lock?.release();

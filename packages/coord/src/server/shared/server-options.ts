@@ -101,7 +101,10 @@ export interface ServerOptions extends EnsembleTiming {
    * false. ZooKeeper's `readonlymode.enabled`.
    */
   readonly readOnlyMode?: boolean;
-  /** Maximum number of connections, default 0: no limit. Further ones are closed at once. ZooKeeper's `maxCnxns`. */
+  /**
+   * Maximum number of connections. Further ones are closed at once. Default 0: on Linux, as many as leave the server
+   * file descriptors for its files, and otherwise no limit. ZooKeeper's `maxCnxns`.
+   */
   readonly connectionsMax?: number;
   /**
    * Limits the rate of new connections: a burst of `tokensMax`, and `fillCount` more in each `fillIntervalMs`. Default:
