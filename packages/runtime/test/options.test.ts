@@ -102,7 +102,9 @@ test("functions and the methods of an executor reject a surplus argument", async
   await using executor = createInProcessExecutor();
   const owners = { "": { ...runtime, ...clusters }, Submitter: executor };
   // Functions call these on their threads.
-  expect(await uncheckedArguments("runtime", owners, /^(callSignal|reportProgress|move|transfer)$/)).toEqual([]);
+  expect(
+    await uncheckedArguments("runtime", owners, /^(callSignal|nativeMemoryBytes|reportProgress|move|transfer)$/),
+  ).toEqual([]);
 });
 
 test.each<[string, (executor: Executor) => unknown]>([

@@ -21,6 +21,7 @@ function inRange(noun: "integer" | "number", min: number, max: number): Kind {
     typeof value === "number" && value >= min && value <= max && (noun === "number" || Number.isInteger(value));
   const subject = noun === "integer" ? "an integer" : "a number";
   if (max < Number.MAX_SAFE_INTEGER) return new Kind(`${subject} from ${min} to ${max}`, fits);
+  if (min === -Infinity) return new Kind(subject, fits);
   if (min === 0) return new Kind(`a non-negative ${noun}`, fits);
   return new Kind(min === 1 && noun === "integer" ? "a positive integer" : `${subject} of at least ${min}`, fits);
 }
@@ -37,13 +38,15 @@ interface Kinds {
   /** An integer, or Infinity for no limit. */
   readonly limit: (min: number) => Kind;
   /** A number, which may be Infinity if `max` is. */
-  readonly number: (min: number, max?: number) => Kind;
+  readonly number: (min?: number, max?: number) => Kind;
   /** Milliseconds, with fractions and Infinity. `startDeadline` can wait for each of them. */
   readonly duration: Kind;
   readonly positive: Kind;
   readonly port: Kind;
   readonly flag: Kind;
   readonly text: Kind;
+  readonly list: Kind;
+  readonly object: Kind;
   readonly callback: Kind;
   /** An AbortSignal, or null as in `fetch`. */
   readonly signal: Kind;
@@ -61,12 +64,14 @@ export const kinds: Kinds = {
     const { rule, accepts } = inRange("integer", min, Infinity);
     return new Kind(rule, (value) => value === Infinity || accepts(value));
   },
-  number: (min, max = Infinity) => inRange("number", min, max),
+  number: (min = -Infinity, max = Infinity) => inRange("number", min, max),
   duration: inRange("number", 0, Infinity),
   positive: new Kind("a positive number", (value) => typeof value === "number" && value > 0),
   port: inRange("integer", 0, 65_535),
   flag: new Kind("a boolean", (value) => typeof value === "boolean"),
   text: new Kind("a string", (value) => typeof value === "string"),
+  list: new Kind("an array", Array.isArray),
+  object: new Kind("an object", (value) => typeof value === "object" && !Array.isArray(value)),
   callback: new Kind("a function", (value) => typeof value === "function"),
   signal: new Kind("an AbortSignal", (value) => value === null || hasMethods(value, signalMethods)),
   logger: new Kind(
@@ -106,6 +111,8 @@ export function problemsOfValues(options: object | null | undefined, table: obje
 
 const none: readonly string[] = [];
 
-function problemOf(subject: string, value: unknown, { rule }: Kind): string {
-  return `${subject} must be ${rule}, got ${showValue(value)}`;
+function problemOf(subject: string, value: unknown, kind: Kind): string {
+  // A string in place of `sasl` or `tls` may be a password.
+  const shown = kind === kinds.object && typeof value === "string" ? "a string" : showValue(value);
+  return `${subject} must be ${kind.rule}, got ${shown}`;
 }

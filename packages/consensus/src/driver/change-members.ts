@@ -1,4 +1,4 @@
-import { showValue } from "@tutti/stdx";
+import { kinds, showValue } from "@tutti/stdx";
 import { checkOptions } from "../call-checks.ts";
 import { changeTo, type Configuration, type Members } from "../core/configuration.ts";
 import type { NodeId } from "../core/entry.ts";
@@ -30,7 +30,7 @@ export function parseMembers(given: MemberList): Members {
   if (isList(voters) && isList(observers)) {
     // The result of `replica.config()` has two more fields.
     const named = isList(given) ? {} : { ...given, outgoing: undefined, position: undefined };
-    checkOptions<Partial<Members>>("the list of members", named, { voters: true, observers: true });
+    checkOptions<Partial<Members>>("the list of members", named, { voters: kinds.list, observers: kinds.list });
     return { voters: [...voters], observers: [...observers] };
   }
   const rule = "members must be an array of voters, or { voters, observers } with arrays";

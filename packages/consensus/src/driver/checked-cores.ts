@@ -10,12 +10,18 @@ import { zabNames } from "./protocol.ts";
 
 const decreeNames: OptionNames<DecreeOptions<unknown>> = { members: true, onEvent: kinds.callback };
 const proposerNames: OptionNames<ProposerOptions<unknown>> = {
-  id: true,
-  quorum: true,
-  round: true,
+  id: kinds.number(),
+  quorum: kinds.object,
+  round: kinds.number(),
   onEvent: kinds.callback,
 };
-const zabCoreNames: OptionNames<ZabCoreOptions> = { id: true, members: true, recovered: true, hooks: true, zab: true };
+const zabCoreNames: OptionNames<ZabCoreOptions> = {
+  id: kinds.number(),
+  members: true,
+  recovered: true,
+  hooks: true,
+  zab: true,
+};
 
 /**
  * Runs single-decree Paxos among members in memory. A message arrives at once or is lost.

@@ -31,11 +31,11 @@ import {
 } from "../history/protocol-mark.ts";
 
 const optionNames: OptionNames<ReplicaOptions> = {
-  id: true,
+  id: kinds.number(),
   members: true,
-  protocol: true,
+  protocol: kinds.object,
   machine: true,
-  storage: true,
+  storage: kinds.object,
   transport: true,
   bootstrap: kinds.flag,
   tickMs: true,
@@ -44,12 +44,12 @@ const optionNames: OptionNames<ReplicaOptions> = {
   snapshotBytes: true,
   snapshotBytesMin: kinds.callback,
   requestBytesMax: true,
-  segmentBytes: true,
+  segmentBytes: kinds.number(0),
   slowDiskMs: true,
   machineStallMs: true,
-  addresses: true,
+  addresses: kinds.object,
   growsStandalone: kinds.flag,
-  protocolMark: true,
+  protocolMark: kinds.oneOf("zab", "paxos"),
   companion: true,
   clock: true,
 };

@@ -158,9 +158,9 @@ function parseSettings(options: Partial<ZabOptions>): ZabOptions {
 function problemsOf(settings: SlotPaxosOptions): string[] {
   const problems: string[] = [];
   for (const [name, value] of Object.entries(settings)) {
-    if (typeof value !== "number") continue;
+    if (name === "quorum" || value === undefined) continue;
     const least = name === "retainedEntriesMax" || name === "retainedBytesMax" ? 0 : 1;
-    if (!Number.isSafeInteger(value) || value < least)
+    if (!kinds.count(least).accepts(value))
       problems.push(`${name} must be an integer of at least ${least}, got ${showValue(value)}`);
   }
   if (settings.silenceTicks <= settings.pingTicks) {

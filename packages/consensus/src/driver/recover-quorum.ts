@@ -19,9 +19,9 @@ import { encodeJson } from "../wire/json-bytes.ts";
 import { processClock } from "./process-clock.ts";
 
 const optionNames: OptionNames<RecoverQuorumOptions> = {
-  id: true,
-  storage: true,
-  protocol: true,
+  id: kinds.number(),
+  storage: kinds.object,
+  protocol: kinds.object,
   acceptsDamage: kinds.flag,
 };
 

@@ -1,4 +1,4 @@
-import { type OptionNames, showValue } from "@tutti/stdx";
+import { kinds, type OptionNames, showValue } from "@tutti/stdx";
 import { checkArguments, checkOptions } from "../call-checks.ts";
 import { ConsensusError } from "../consensus-error.ts";
 import type { NodeId } from "../core/entry.ts";
@@ -15,8 +15,8 @@ import { encodeJson } from "../wire/json-bytes.ts";
 import { type MemberList, parseMembers, problemsOfMembers } from "./change-members.ts";
 
 const optionNames: OptionNames<SeedOptions> = {
-  id: true,
-  storage: true,
+  id: kinds.number(),
+  storage: kinds.object,
   chunks: true,
   members: true,
   stateDigest: true,

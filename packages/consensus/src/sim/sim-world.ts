@@ -12,13 +12,13 @@ import type { SimProcess } from "./sim-process.ts";
 import { streamOf } from "./stream-of.ts";
 
 const optionNames: OptionNames<SimWorldOptions> = {
-  seed: true,
+  seed: kinds.number(),
   ids: true,
   main: kinds.callback,
   wire: kinds.oneOf("messages", "bytes"),
   network: true,
   disk: true,
-  silenceMs: true,
+  silenceMs: kinds.duration,
   roundTripMsMax: true,
   onTurn: kinds.callback,
   onFact: kinds.callback,

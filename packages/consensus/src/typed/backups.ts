@@ -82,8 +82,8 @@ export interface TypedSeedOptions<State extends object, Own extends Commands<Sta
 }
 
 const optionNames: OptionNames<TypedSeedOptions<object, Commands<object>>> = {
-  id: true,
-  storage: true,
+  id: kinds.number(),
+  storage: kinds.object,
   members: true,
   machine: true,
   backup: true,

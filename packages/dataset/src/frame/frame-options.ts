@@ -19,12 +19,16 @@ export interface UnionOptions {
   readonly allowMissingColumns?: boolean;
 }
 
-const queryNames: OptionNames<QueryOptions> = { signal: kinds.signal, timeoutMs: true, onProgress: kinds.callback };
+const queryNames: OptionNames<QueryOptions> = {
+  signal: kinds.signal,
+  timeoutMs: kinds.number(),
+  onProgress: kinds.callback,
+};
 
 export const checkQueryOptions: OptionChecker<QueryOptions> = optionChecker<QueryOptions>(queryNames);
 
 export const checkCollectOptions: OptionChecker<CollectOptions> = optionChecker<CollectOptions>(
-  { rowsMax: true, ...queryNames },
+  { rowsMax: kinds.number(0), ...queryNames },
   { bare: "rowsMax" },
 );
 

@@ -45,6 +45,6 @@ export const checkWriteOptions: OptionChecker<WriteOptions> = optionChecker<Writ
 );
 
 export const checkSinkOptions: OptionChecker<SinkOptions> = optionChecker<SinkOptions>(
-  { ...writeNames, batchTopic: true },
+  { ...writeNames, batchTopic: kinds.text },
   { aliases: connectionAliases, foreign: { checkpointLocation: { remedy: "pass checkpoint to writeTo" } } },
 );

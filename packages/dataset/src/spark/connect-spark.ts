@@ -106,9 +106,9 @@ const checkSparkOptions: OptionChecker<SparkOptions> = optionChecker<SparkOption
     token: true,
     headers: true,
     tls: true,
-    timeZone: true,
-    settings: true,
-    reconnectMs: true,
+    timeZone: kinds.text,
+    settings: kinds.object,
+    reconnectMs: kinds.duration,
     sqlDialect: true,
     conventions: true,
     sqlWritesFiles: kinds.flag,
@@ -130,7 +130,7 @@ const checkTls: OptionChecker<SparkTls> = optionChecker<SparkTls>({ ca: true, ce
 
 const checkLoadOptions: OptionChecker<Partial<Record<keyof SourceReadOptions<Row>, unknown>>> = optionChecker<
   Partial<Record<keyof SourceReadOptions<Row>, unknown>>
->({ schema: true, options: true });
+>({ schema: true, options: kinds.object });
 
 /**
  * Connects to a cluster of Apache Spark 4 through Spark Connect. The frames and RDDs are those of `createContext`, so

@@ -112,12 +112,12 @@ const lines = struct({ value: t.string });
 const ticks = struct({ timestamp: t.timestamp, value: t.long });
 
 const checkAddress: OptionChecker<SocketAddress> = optionChecker<SocketAddress>(
-  { host: true, port: true },
+  { host: kinds.text, port: kinds.number() },
   { aliases: { hostname: "host" } },
 );
 
 const checkTailOptions: OptionChecker<TailOptions> = optionChecker<TailOptions>(
-  { start: true, bytesPerBatch: kinds.limit(1) },
+  { start: kinds.oneOf("latest", "earliest"), bytesPerBatch: kinds.limit(1) },
   { bare: "start" },
 );
 
@@ -145,7 +145,7 @@ interface RateOptions {
 }
 
 const checkRateOptions: OptionChecker<RateOptions> = optionChecker<RateOptions>(
-  { rowsPerSecond: true },
+  { rowsPerSecond: kinds.number() },
   { bare: "rowsPerSecond" },
 );
 

@@ -76,12 +76,12 @@ export interface Storage {
 const checkOptions: OptionChecker<StorageOptions> = optionChecker<StorageOptions>({ signal: kinds.signal });
 const checkListOptions: OptionChecker<StorageListOptions> = optionChecker<StorageListOptions>({
   signal: kinds.signal,
-  after: true,
+  after: kinds.text,
 });
 const checkReadOptions: OptionChecker<StorageReadOptions> = optionChecker<StorageReadOptions>({
   signal: kinds.signal,
-  start: true,
-  end: true,
+  start: kinds.number(),
+  end: kinds.number(),
 });
 
 function at<T>(

@@ -54,7 +54,7 @@ const conflictsMax = 10;
 const nameRemedy = "let the option name return a valid name, such as `key-${encodeURIComponent(key)}`";
 
 const checkSinkOptions: OptionChecker<ZnodeSinkOptions<never>> = optionChecker<ZnodeSinkOptions<never>>(
-  { name: kinds.callback, value: kinds.callback, requestBytesMax: true, deletesStale: kinds.flag },
+  { name: kinds.callback, value: kinds.callback, requestBytesMax: kinds.number(0), deletesStale: kinds.flag },
   { bare: "name" },
 );
 

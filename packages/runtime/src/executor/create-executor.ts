@@ -1,4 +1,4 @@
-import { type OptionNames } from "@tutti/stdx";
+import { kinds, type OptionNames } from "@tutti/stdx";
 import { checkArguments, checkOptions } from "../call-checks.ts";
 import { createExecutorFrom } from "./base-executor.ts";
 import type { Executor } from "./executor.ts";
@@ -19,8 +19,8 @@ export interface ExecutorOptions extends Omit<ThreadExecutorOptions, "threadsMax
 export const executorNames: OptionNames<ExecutorOptions> = {
   threads: true,
   memoryBytesMax: true,
-  heapBytesMax: true,
-  spillDirectory: true,
+  heapBytesMax: kinds.number(0),
+  spillDirectory: kinds.text,
   ...stateNames,
 };
 

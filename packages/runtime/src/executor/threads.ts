@@ -26,8 +26,8 @@ import { createStateWatch, type StateWatch } from "../shipping/state/state-watch
 const optionNames: OptionNames<ThreadExecutorOptions> = {
   threadsMax: true,
   memoryBytesMax: true,
-  heapBytesMax: true,
-  spillDirectory: true,
+  heapBytesMax: kinds.number(0),
+  spillDirectory: kinds.text,
   ...stateNames,
 };
 

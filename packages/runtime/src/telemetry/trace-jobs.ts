@@ -1,4 +1,5 @@
 import type { Context, Span, Tracer } from "@opentelemetry/api";
+import { kinds } from "@tutti/stdx";
 import { checkArguments, checkOptions } from "../call-checks.ts";
 import type { JobEvents } from "../core/job-events.ts";
 import type { TaskAttempt } from "../core/job.ts";
@@ -32,7 +33,7 @@ export interface TraceJobsOptions {
 export async function traceJobs(events: EventSource<JobEvents>, options: TraceJobsOptions = {}): Promise<() => void> {
   checkArguments("traceJobs", arguments, 2);
   options ??= {};
-  checkOptions("traceJobs", options, { tracer: true });
+  checkOptions("traceJobs", options, { tracer: kinds.object });
   const api = await loadApi();
   const tracer = options.tracer ?? api.trace.getTracer("@tutti/runtime");
   const spans = new JobSpans(api, tracer, api.context.active());

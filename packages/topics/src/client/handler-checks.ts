@@ -9,8 +9,8 @@ const caller = "topic.consume";
 const handlerNames: OptionNames<HandlerOptions> = {
   group: true,
   from: true,
-  sessionTimeoutMs: true,
-  recordTimeoutMs: true,
+  sessionTimeoutMs: kinds.duration,
+  recordTimeoutMs: kinds.duration,
   signal: kinds.signal,
   concurrency: true,
   retry: true,

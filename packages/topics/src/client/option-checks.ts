@@ -75,14 +75,14 @@ function isPath(text: string): boolean {
 
 const topicNames: OptionNames<TopicOptions<unknown, unknown>> = {
   partitions: true,
-  settings: true,
+  settings: kinds.object,
   key: true,
   value: true,
   compression: kinds.oneOf(...Object.keys(compressions)),
   mustExist: kinds.flag,
   replicationFactor: kinds.count(1, 2 ** 15 - 1),
 };
-const changeNames: OptionNames<TopicChange> = { partitions: true, settings: true };
+const changeNames: OptionNames<TopicChange> = { partitions: true, settings: kinds.object };
 const topicRules: OptionRules<Pick<TopicChange, "partitions" | "settings">> = {
   bare: "partitions",
   foreign: {
@@ -170,8 +170,8 @@ export function checkReadOptions(options: ReadOptions): void {
 const consumeNames: OptionNames<ConsumeOptions> = {
   group: true,
   from: kinds.oneOf("start", "end"),
-  sessionTimeoutMs: true,
-  recordTimeoutMs: true,
+  sessionTimeoutMs: kinds.duration,
+  recordTimeoutMs: kinds.duration,
   producer: true,
   signal: kinds.signal,
 };

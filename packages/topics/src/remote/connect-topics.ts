@@ -56,7 +56,7 @@ export interface ConnectOptions {
 export const connectOptionNames: OptionNames<ConnectOptions> = {
   tls: true,
   sasl: true,
-  clientId: true,
+  clientId: kinds.text,
   connectTimeoutMs: kinds.duration,
   timeoutMs: kinds.duration,
   logger: kinds.logger,

@@ -142,7 +142,7 @@ export const recordCases: ContractCases = {
       ["invalid-options", () => topic.send({ value: {} as never })],
       ["invalid-options", () => topics.openProducer("")],
       ["invalid-transaction-timeout", () => topics.openProducer(name, { timeoutMs: 1e9 })],
-      ["invalid-group", () => topic.consume({ group: "" }).next()],
+      ["invalid-group", async () => topic.consume({ group: "" }).next()],
       ["invalid-session-timeout", () => topic.consume({ group: name, sessionTimeoutMs: 1e9 }).next()],
     ] as const;
     for (const [code, call] of calls) await assert.rejects(call, { code }, `${code}: ${String(call)}`);

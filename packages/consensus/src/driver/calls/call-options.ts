@@ -3,7 +3,7 @@ import { checkOptions } from "../../call-checks.ts";
 import { ConsensusError, invalidOptions } from "../../consensus-error.ts";
 import type { CallOptions, ProposeOptions, ReconfigureOptions } from "../replica.ts";
 
-const callNames: OptionNames<CallOptions> = { signal: kinds.signal, timeoutMs: true };
+const callNames: OptionNames<CallOptions> = { signal: kinds.signal, timeoutMs: kinds.number() };
 const proposeNames: OptionNames<ProposeOptions> = { ...callNames, request: true, idempotencyKey: true };
 const requestNames: OptionNames<NonNullable<ProposeOptions["request"]>> = { client: true, sequence: true };
 

@@ -31,10 +31,10 @@ import { simTiming } from "../sim-timing.ts";
 import { type ZabOptions } from "../../core/zab/zab-options.ts";
 
 const optionNames: OptionNames<SimulationOptions> = {
-  seed: true,
-  protocol: true,
-  voters: true,
-  observers: true,
+  seed: kinds.number(),
+  protocol: kinds.oneOf("zab", "paxos", "slot-paxos"),
+  voters: kinds.number(),
+  observers: kinds.number(),
   durationMs: true,
   healMs: true,
   eventsMin: true,

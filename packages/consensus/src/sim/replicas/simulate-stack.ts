@@ -51,10 +51,10 @@ import { simProtocols } from "./sim-protocols.ts";
 const shortTickMs = 5;
 
 const optionNames: OptionNames<StackOptions<Machine>> = {
-  seed: true,
-  protocol: true,
-  voters: true,
-  observers: true,
+  seed: kinds.number(),
+  protocol: kinds.oneOf("zab", "paxos", "slot-paxos"),
+  voters: kinds.number(),
+  observers: kinds.number(),
   durationMs: true,
   healMs: true,
   eventsMin: true,

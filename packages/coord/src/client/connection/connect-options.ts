@@ -92,7 +92,7 @@ export const connectOptionNames: OptionNames<ConnectOptions> = {
   replyBytesMax: positiveInt32,
   backoffMs: positiveInt32,
   backoffMsMax: positiveInt32,
-  seed: kinds.number(-Infinity),
+  seed: kinds.number(),
   allowReadOnly: kinds.flag,
   renew: kinds.flag,
   unref: kinds.flag,

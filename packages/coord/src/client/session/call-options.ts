@@ -13,17 +13,17 @@ import type {
 export const callNames: OptionNames<CallOptions> = { signal: kinds.signal, timeoutMs: true };
 const watchNames: OptionNames<WatchOptions> = { watch: kinds.callback, ...callNames };
 const versionNames: OptionNames<VersionOptions> = { version: true, ...callNames };
-export const createNames: OptionNames<CreateOptions> = { mode: true, acl: true, ...callNames };
+export const createNames: OptionNames<CreateOptions> = { mode: true, acl: kinds.list, ...callNames };
 export const protectedCreateNames: OptionNames<ProtectedCreateOptions> = {
   ...createNames,
   parents: kinds.flag,
   isProtected: kinds.flag,
 };
-export const ensurePathNames: OptionNames<Omit<CreateOptions, "mode">> = { acl: true, ...callNames };
+export const ensurePathNames: OptionNames<Omit<CreateOptions, "mode">> = { acl: kinds.list, ...callNames };
 export const persistentWatchNames: OptionNames<PersistentWatchOptions> = {
   recursive: kinds.flag,
   initial: kinds.flag,
-  bufferMax: true,
+  bufferMax: kinds.number(0),
   signal: kinds.signal,
 };
 export const reconfigNames: OptionNames<ReconfigChange> = {

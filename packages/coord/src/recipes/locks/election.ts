@@ -104,7 +104,7 @@ export function createElection(session: Session, path: string, given: ElectionOp
   checkArguments("createElection", arguments, 3);
   checkSession("createElection", session);
   given ??= {};
-  checkOptions("createElection", given, { id: true, names: true });
+  checkOptions("createElection", given, { id: kinds.text, names: true });
   const { id = "", names = "latch" } = given;
   if (!Object.hasOwn(styles, names)) {
     throw new CoordError("invalid-options", `names must be "latch", "selector" or "kazoo", got "${String(names)}"`);

@@ -34,7 +34,7 @@ export interface Lock {
   contenders(options?: CallOptions): Promise<readonly string[]>;
 }
 
-const optionNames: OptionNames<LockOptions> = { id: true, names: kinds.oneOf("curator", "kazoo") };
+const optionNames: OptionNames<LockOptions> = { id: kinds.text, names: kinds.oneOf("curator", "kazoo") };
 
 function lockOf(contention: Contention): Lock {
   const lock: Lock = {

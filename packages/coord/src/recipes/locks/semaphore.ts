@@ -62,7 +62,7 @@ export function createSemaphore(
   checkOptions(
     "createSemaphore",
     options,
-    { permitsMax: kinds.required(kinds.count(1, Infinity)), id: true },
+    { permitsMax: kinds.required(kinds.count(1, Infinity)), id: kinds.text },
     {
       bare: "permitsMax",
       foreign: { maxLeases: { use: "permitsMax" } },

@@ -17,7 +17,7 @@ import { RecipeEnd } from "../shared/recipe-end.ts";
 const decoder = new TextDecoder();
 const discoveryNames: OptionNames<DiscoveryOptions> = {
   strategy: kinds.oneOf("random", "roundRobin"),
-  seed: kinds.number(-Infinity),
+  seed: kinds.number(),
   ...callNames,
 };
 

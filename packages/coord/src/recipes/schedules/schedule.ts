@@ -73,7 +73,7 @@ const optionNames: OptionNames<ScheduleOptions> = {
   missed: true,
   interrupted: true,
   onError: kinds.callback,
-  id: true,
+  id: kinds.text,
 };
 /** Longest sleep, so that the schedule notices a wall clock that was set. */
 const sleepMsMax = 10_000;

@@ -273,7 +273,7 @@ export function createCache(session: Session, root: string, options: CacheOption
   options ??= {};
   checkOptions("createCache", options, {
     scope: kinds.oneOf("node", "children", "tree"),
-    nodesMax: true,
+    nodesMax: kinds.number(0),
     skipUnreadable: kinds.flag,
   });
   return new WatchedCache(session, root, options);

@@ -66,7 +66,7 @@ export const idMax = 254;
 const linkSilenceMsMin = 4000;
 
 const memberNames: OptionNames<Omit<MemberOptions, keyof ServerOptions>> = {
-  id: true,
+  id: kinds.number(),
   servers: true,
   listenHost: true,
   secret: true,
@@ -76,7 +76,7 @@ const memberNames: OptionNames<Omit<MemberOptions, keyof ServerOptions>> = {
   onLinkProblem: kinds.callback,
 };
 const serverNames: OptionNames<ServerSpec> = {
-  id: true,
+  id: kinds.number(),
   host: true,
   port: true,
   electionPort: true,

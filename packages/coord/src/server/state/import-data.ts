@@ -2,7 +2,7 @@ import { createFileDisk, epochOf, seedStorage } from "@tutti/consensus";
 import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
-import { checkNumber, kinds, messageOf, warnOnce, type OptionNames } from "@tutti/stdx";
+import { checkNumber, kinds, messageOf, type OptionNames } from "@tutti/stdx";
 import { checkArguments, checkOptions } from "../../call-checks.ts";
 import { CoordError, invalidOptions } from "../../coord-error.ts";
 import { decodeApacheLog } from "../../core/apache/log-file.ts";
@@ -21,7 +21,7 @@ const optionNames: OptionNames<ImportOptions> = {
   logSource: true,
   snapshotOnly: kinds.flag,
   dataDir: true,
-  id: true,
+  id: kinds.number(),
   servers: true,
   raiseEpoch: true,
 };

@@ -1,3 +1,4 @@
+import { nearestName } from "@tutti/stdx";
 import { CoordError } from "../../coord-error.ts";
 import { type EnsembleConfig, parseServerSpec, type ServerSpec } from "../../core/tree/ensemble-config.ts";
 import { fourLetterWords, type FourLetterWord } from "../../protocol/four-letter-words.ts";
@@ -15,6 +16,7 @@ import {
   secureKeys,
   secureOf,
 } from "./zoo-cfg-tls.ts";
+import { flagKeys, isZooKeeperKey, otherZooKeeperKeys } from "./zookeeper-keys.ts";
 
 /** The content of a `zoo.cfg`. */
 export interface ZooCfg {
@@ -37,7 +39,7 @@ export interface ZooCfg {
   readonly acceptedSecretFile: string | undefined;
   /** Directory for the log; undefined: `dataDir`. */
   readonly dataLogDir: string | undefined;
-  /** Unknown keys, which have no effect. */
+  /** Keys of ZooKeeper that this server does not read. */
   readonly ignored: readonly string[];
   /** Known keys that have no effect in this configuration, each with the reason. */
   readonly unused: readonly string[];
@@ -50,11 +52,10 @@ const fulfilled =
 /** Returns an error for a setting that changes guarantees and is not supported. To ignore it would be dangerous. */
 function unsupported(key: string, value: string): string | undefined {
   const isOn = value.toLowerCase() === "true";
+  if (flagKeys.has(key) && !/^(true|false)$/i.test(value)) return `${key} must be true or false, got ${value}`;
   if (key.startsWith("group.") || key.startsWith("weight.")) return `${key}: hierarchical quorums are not supported`;
   if (key === "tutti.protocol" && value !== "zab" && value !== "paxos")
     return `${key} must be zab or paxos, got ${value}`;
-  if (key === "tutti.networkTrusted" && !/^(true|false)$/i.test(value))
-    return `${key} must be true or false, got ${value}`;
   if (key === "forceSync" && value.toLowerCase() === "no") return "forceSync=no: writes are always synced to disk";
   if (key === "quorum.auth.enableSasl" && isOn) return "quorum.auth.enableSasl: use tutti.secretFile between servers";
   if (/^ssl\.(quorum\.)?(keyStore|trustStore)\.type$/i.test(key) && value.toUpperCase() !== "PEM") {
@@ -180,6 +181,13 @@ function unusedOf(
   });
 }
 
+function unknownKey(key: string): string {
+  const read = [settings.keys(), pathKeys, secureKeys, operationsKeys, authKeys, limitNames.keys(), unusedKeys.keys()];
+  const known = [...read.flatMap((keys) => [...keys]), ...flagKeys, ...otherZooKeeperKeys];
+  const nearest = nearestName(key.replace(/^zookeeper\./, ""), known);
+  return `${key} is no setting of ZooKeeper or Tutti${nearest === undefined ? "" : ` (did you mean ${nearest}?)`}`;
+}
+
 /**
  * Parses a `zoo.cfg`. `properties` are ZooKeeper's system properties, which override the file. Throws one
  * `invalid-options` error that names all problems.
@@ -210,7 +218,9 @@ export function parseZooCfg(text: string, properties: Readonly<Record<string, st
     else if (authKeys.has(key)) authGiven.set(key, value);
     else if (key === "quorumListenOnAllIPs") listensOnAll = value.toLowerCase() === "true";
     else if (setting !== undefined) setting(value, options);
-    else if (!unusedKeys.has(key) && !limitNames.has(key) && !fulfilled.test(value)) ignored.push(key);
+    else if (unusedKeys.has(key) || limitNames.has(key)) continue;
+    else if (!isZooKeeperKey(key)) problems.push(unknownKey(key));
+    else if (!fulfilled.test(value)) ignored.push(key);
   }
   for (const name of ["sessionTimeoutMsMin", "sessionTimeoutMsMax"]) if (unset(options[name])) delete options[name];
   const secure = secureOf(secureGiven, "port" in options || hasClientPort(servers), problems);

@@ -69,8 +69,20 @@ describe("a zoo.cfg", () => {
     expect(config.options).toMatchObject({ snapshotTxns: 7, frameBytesMax: 1000, extendedTypesEnabled: true });
   });
 
-  test("may have unknown settings, which are reported as ignored", () => {
-    expect(parseZooCfg(`${minimal}authProvider.1=x\nfoo=bar\n`).ignored).toEqual(["authProvider.1", "foo"]);
+  test("may have other settings of ZooKeeper, which are reported as ignored", () => {
+    const { ignored } = parseZooCfg(`${minimal}authProvider.1=x\npreAllocSize=1\n`, { "zookeeper.log.dir": "logs" });
+    expect(ignored).toEqual(["authProvider.1", "preAllocSize", "log.dir"]);
+  });
+
+  test.each([
+    ["enforce.auth.enable=true", "(did you mean enforce.auth.enabled?)"],
+    ["datadir=/data", "(did you mean dataDir?)"],
+    ["zookeeper.sslQuorum=true", "(did you mean sslQuorum?)"],
+    ["ssl.clientauth=need", "(did you mean ssl.clientAuth?)"],
+    ["foo=bar", "foo is no setting of ZooKeeper or Tutti"],
+    ["sessionRequireClientSASLAuth=yes", "must be true or false, got yes"],
+  ])("must not have the mistake %s", (line, message) => {
+    expect(() => parseZooCfg(`${minimal}${line}\n`)).toThrow(message);
   });
 
   test("may name the Java classes whose work Tutti does anyway", () => {

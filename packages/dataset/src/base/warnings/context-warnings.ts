@@ -77,11 +77,6 @@ export class ContextWarnings {
     return sink?.owner !== undefined && sink.owner.#failing.includes(code);
   }
 
-  /** Tells only the logger, if there is one. */
-  log(warning: Warning): void {
-    this.#log?.(warning);
-  }
-
   around<T>(work: () => T): T {
     return this.isCurrent ? work() : withWarningSink(this.#sink, work);
   }
@@ -109,7 +104,7 @@ export class ContextWarnings {
         throw error;
       }
       this.#log?.(warning);
-      // Released programs with a logger get these as process warnings.
+      // These are process warnings also beside a logger.
       if (this.#log === undefined || onFailure === undefined || warning.repeats === true) this.#emit(warning);
     };
     return Object.assign(sink, { owner: this, onFailure });

@@ -1,3 +1,4 @@
+import { kinds } from "@tutti/stdx";
 import { checkMethods } from "../../base/call-checks.ts";
 import { DatasetError, invalidArgument } from "../../base/dataset-error.ts";
 import type { PlanNode, PlanShape } from "../../plan/plan-node.ts";
@@ -12,7 +13,7 @@ interface DropOptions {
 }
 
 const checkDropOptions: OptionChecker<DropOptions> = optionChecker<DropOptions>(
-  { how: true, presentMin: true, columns: true },
+  { how: true, presentMin: true, columns: kinds.list },
   {
     bare: (value) =>
       typeof value === "number" ? "presentMin" : value === "any" || value === "all" ? "how" : "columns",

@@ -57,7 +57,7 @@ export interface ClassesOptions<L extends string = string, P extends string = st
 }
 
 const checkNames: OptionChecker<ClassesOptions> = mlOptionChecker<ClassesOptions>(
-  { label: true, prediction: true, classes: true, signal: kinds.signal },
+  { label: kinds.text, prediction: kinds.text, classes: true, signal: kinds.signal },
   { bare: "label" },
 );
 

@@ -34,7 +34,7 @@ export interface RegressionScores {
 type RegressionOptions = FitOptions & { readonly label: string; readonly prediction?: string };
 
 const checkRegressionOptions: OptionChecker<RegressionOptions> = mlOptionChecker<RegressionOptions>(
-  { label: true, prediction: true, signal: kinds.signal },
+  { label: kinds.text, prediction: kinds.text, signal: kinds.signal },
   { bare: "label" },
 );
 
@@ -82,7 +82,7 @@ export interface ClassificationScores extends ScoresOfClass {
 type ClassificationOptions = FitOptions & { readonly label: string; readonly probability?: string };
 
 const checkClassificationOptions: OptionChecker<ClassificationOptions> = mlOptionChecker<ClassificationOptions>(
-  { label: true, probability: true, signal: kinds.signal },
+  { label: kinds.text, probability: kinds.text, signal: kinds.signal },
   { bare: "label" },
 );
 

@@ -1,3 +1,4 @@
+import { kinds } from "@tutti/stdx";
 import { checkArguments } from "../../base/call-checks.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { OptionChecker } from "../../base/option-checker.ts";
@@ -39,8 +40,8 @@ type AnyOptions = BucketizerOptions<string, string, Unseen>;
 const operation = "bucketizer";
 
 const checkNames: OptionChecker<AnyOptions> = mlOptionChecker<AnyOptions>({
-  column: true,
-  output: true,
+  column: kinds.text,
+  output: kinds.text,
   splits: true,
   invalid: true,
 });

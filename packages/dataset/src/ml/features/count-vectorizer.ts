@@ -63,8 +63,8 @@ type AnyOptions = CountVectorizerOptions<string, string, boolean>;
 const operation = "countVectorizer";
 
 const checkNames: OptionChecker<AnyOptions> = mlOptionChecker<AnyOptions>({
-  column: true,
-  output: true,
+  column: kinds.text,
+  output: kinds.text,
   wordsMax: kinds.count(1),
   rowsMin: kinds.finite(kinds.number(0)),
   rowsMax: kinds.number(0),

@@ -25,8 +25,8 @@ type AnyOptions = HashingOptions<string, string, boolean>;
 const sizeMax = 2 ** 24;
 
 const checkNames: OptionChecker<AnyOptions> = mlOptionChecker<AnyOptions>({
-  column: true,
-  output: true,
+  column: kinds.text,
+  output: kinds.text,
   size: kinds.count(1, sizeMax),
   isNormalized: kinds.flag,
   isSparse: kinds.flag,

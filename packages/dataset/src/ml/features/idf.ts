@@ -40,8 +40,8 @@ type AnyOptions = IdfOptions<string, string, boolean>;
 const operation = "idf";
 
 const checkNames: OptionChecker<AnyOptions> = mlOptionChecker<AnyOptions>({
-  column: true,
-  output: true,
+  column: kinds.text,
+  output: kinds.text,
   rowsMin: kinds.count(),
   isSparse: kinds.flag,
 });

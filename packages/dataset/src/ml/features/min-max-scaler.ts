@@ -1,3 +1,4 @@
+import { kinds } from "@tutti/stdx";
 import { checkArguments } from "../../base/call-checks.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { OptionChecker } from "../../base/option-checker.ts";
@@ -58,7 +59,7 @@ const operation = "minMaxScaler";
 
 const checkNames: OptionChecker<AnyOptions> = mlOptionChecker<AnyOptions>({
   features: true,
-  output: true,
+  output: kinds.text,
   min: true,
   max: true,
 });

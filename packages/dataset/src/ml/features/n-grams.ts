@@ -21,8 +21,8 @@ export interface NGramOptions<C extends string, O extends string> extends WordOp
 }
 
 const checkNames: OptionChecker<NGramOptions<string, string>> = mlOptionChecker<NGramOptions<string, string>>({
-  column: true,
-  output: true,
+  column: kinds.text,
+  output: kinds.text,
   size: kinds.count(1),
   sizeMin: kinds.count(1),
 });

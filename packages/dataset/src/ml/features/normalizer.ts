@@ -28,7 +28,7 @@ const operation = "normalizer";
 
 const checkNames: OptionChecker<AnyOptions> = mlOptionChecker<AnyOptions>({
   features: true,
-  output: true,
+  output: kinds.text,
   p: kinds.number(1),
   isSparse: kinds.flag,
 });

@@ -43,7 +43,7 @@ export interface OneHotModel<C extends string, O extends string, U extends Unsee
 type EncoderOptions = LabelOptions<string, string, Unseen> & SparseOptions<boolean> & { readonly keepsLast?: boolean };
 
 const checkNames: OptionChecker<EncoderOptions> = mlOptionChecker<EncoderOptions>(
-  { column: true, output: true, unseen: true, keepsLast: kinds.flag, isSparse: kinds.flag },
+  { column: kinds.text, output: kinds.text, unseen: true, keepsLast: kinds.flag, isSparse: kinds.flag },
   { foreign: { dropLast: { remedy: "use keepsLast, which is the opposite" } } },
 );
 

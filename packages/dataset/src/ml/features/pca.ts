@@ -61,7 +61,7 @@ type Components = Pick<PcaModelData, "means" | "components" | "variances" | "var
 
 const checkNames: OptionChecker<PcaOptions<string, string>> = mlOptionChecker<PcaOptions<string, string>>({
   features: true,
-  output: true,
+  output: kinds.text,
   componentCount: kinds.required(kinds.count(1)),
 });
 

@@ -54,8 +54,8 @@ const operation = "quantileDiscretizer";
 const bucketsMax = 10_000;
 
 const checkNames: OptionChecker<AnyOptions> = mlOptionChecker<AnyOptions>({
-  column: true,
-  output: true,
+  column: kinds.text,
+  output: kinds.text,
   bucketCount: kinds.count(2, bucketsMax),
   invalid: true,
 });

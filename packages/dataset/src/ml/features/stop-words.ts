@@ -1,3 +1,4 @@
+import { kinds } from "@tutti/stdx";
 import { checkArguments } from "../../base/call-checks.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { OptionChecker } from "../../base/option-checker.ts";
@@ -53,8 +54,8 @@ export const englishStopWords: readonly string[] = Object.freeze(
 );
 
 const checkNames: OptionChecker<StopWordsOptions<string, string>> = mlOptionChecker<StopWordsOptions<string, string>>({
-  column: true,
-  output: true,
+  column: kinds.text,
+  output: kinds.text,
   words: true,
 });
 

@@ -1,3 +1,4 @@
+import { kinds } from "@tutti/stdx";
 import { checkArguments } from "../../base/call-checks.ts";
 import type { OptionChecker } from "../../base/option-checker.ts";
 import type { Int } from "../../frame/columns/schema.ts";
@@ -56,7 +57,7 @@ export interface StringIndexerModel<C extends string, O extends string, U extend
 
 const checkNames: OptionChecker<LabelOptions<string, string, Unseen>> = mlOptionChecker<
   LabelOptions<string, string, Unseen>
->({ column: true, output: true, unseen: true });
+>({ column: kinds.text, output: kinds.text, unseen: true });
 
 /**
  * Replaces labels by numbers from 0. The most frequent label is 0. Use it for trees, and for a label that is a text.

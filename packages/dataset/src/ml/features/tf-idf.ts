@@ -47,8 +47,8 @@ export interface TfIdfModel<C extends string, O extends string, S extends boolea
 type AnyOptions = TfIdfOptions<string, string, boolean>;
 
 const checkNames: OptionChecker<AnyOptions> = mlOptionChecker<AnyOptions>({
-  column: true,
-  output: true,
+  column: kinds.text,
+  output: kinds.text,
   wordsMax: kinds.count(),
   isSparse: kinds.flag,
 });

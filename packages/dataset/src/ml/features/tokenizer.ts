@@ -1,3 +1,4 @@
+import { kinds } from "@tutti/stdx";
 import { checkArguments } from "../../base/call-checks.ts";
 import type { OptionChecker } from "../../base/option-checker.ts";
 import { col } from "../../frame/functions/core-functions.ts";
@@ -15,7 +16,10 @@ interface TokenizerOptions {
   readonly output: string;
 }
 
-const checkNames: OptionChecker<TokenizerOptions> = mlOptionChecker<TokenizerOptions>({ column: true, output: true });
+const checkNames: OptionChecker<TokenizerOptions> = mlOptionChecker<TokenizerOptions>({
+  column: kinds.text,
+  output: kinds.text,
+});
 
 /**
  * Splits texts into words: sequences of letters and digits with their combining marks, in lower case. Spark:

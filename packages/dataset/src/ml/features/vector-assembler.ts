@@ -30,7 +30,7 @@ const operation = "vectorAssembler";
 
 const checkNames: OptionChecker<AnyOptions> = mlOptionChecker<AnyOptions>({
   features: true,
-  output: true,
+  output: kinds.text,
   isSparse: kinds.flag,
 });
 

@@ -54,9 +54,9 @@ const checkNames: OptionChecker<AlsOptions<string, string, string>> = mlOptionCh
   AlsOptions<string, string, string>
 >(
   {
-    user: true,
-    item: true,
-    rating: true,
+    user: kinds.text,
+    item: kinds.text,
+    rating: kinds.text,
     rank: kinds.count(1),
     rounds: kinds.count(1),
     ridge: kinds.finite(kinds.positive),

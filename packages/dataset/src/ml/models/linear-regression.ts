@@ -59,7 +59,7 @@ const checkNames: OptionChecker<LinearRegressionOptions<string, string>> = mlOpt
 >(
   {
     features: true,
-    label: true,
+    label: kinds.text,
     ridge: true,
     penalty: true,
     lassoShare: true,

@@ -92,7 +92,7 @@ type Fitted = Omit<LogisticModelData, keyof FeatureData>;
 const checkNames: OptionChecker<AnyOptions> = mlOptionChecker<AnyOptions>(
   {
     features: true,
-    label: true,
+    label: kinds.text,
     ridge: true,
     penalty: true,
     lassoShare: true,

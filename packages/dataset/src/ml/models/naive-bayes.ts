@@ -79,7 +79,7 @@ export interface NaiveBayesModel<F extends string = string>
 const checkNames: OptionChecker<NaiveBayesOptions<string, string>> = mlOptionChecker<NaiveBayesOptions<string, string>>(
   {
     features: true,
-    label: true,
+    label: kinds.text,
     distribution: true,
     smoothing: kinds.finite(kinds.number(0)),
     weight: true,

@@ -68,7 +68,7 @@ const defaultDepthMax = 5;
 
 export const treeNames: OptionNames<TreeOptions<string, string>> = {
   features: true,
-  label: true,
+  label: kinds.text,
   depthMax: kinds.count(1, 30),
   leafRowsMin: kinds.count(1),
   binsMax: kinds.count(2, 65_536),

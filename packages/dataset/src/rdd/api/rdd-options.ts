@@ -18,7 +18,7 @@ export const checkActionOptions: OptionChecker<ActionOptions> = optionChecker({
 });
 
 export const checkCollectOptions: OptionChecker<RddCollectOptions> = optionChecker<RddCollectOptions>(
-  { rowsMax: true, signal: kinds.signal, timeoutMs: kinds.duration },
+  { rowsMax: kinds.number(0), signal: kinds.signal, timeoutMs: kinds.duration },
   { bare: "rowsMax" },
 );
 

@@ -1,10 +1,13 @@
 import { isDeepStrictEqual } from "node:util";
 import type { ConnectOptions, Session } from "@tutti/coord";
-import { parseAddress, type OptionNames } from "@tutti/stdx";
+import { kinds, parseAddress, type OptionNames } from "@tutti/stdx";
 import { RuntimeError } from "../../runtime-error.ts";
 import type { ClusterAddress } from "../wire/cluster-link.ts";
 
-export const sessionNames: OptionNames<Omit<CoordOptions, "coord">> = { sessionTimeoutMs: true, coordOptions: true };
+export const sessionNames: OptionNames<Omit<CoordOptions, "coord">> = {
+  sessionTimeoutMs: kinds.duration,
+  coordOptions: kinds.object,
+};
 
 /** Folder of the cluster in the coordination service, if the connect string names none. */
 const defaultRoot = "/tutti";

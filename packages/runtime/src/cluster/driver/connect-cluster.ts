@@ -29,8 +29,8 @@ import { createDriverProgram, programNames, type ProgramOptions } from "../wire/
 import type { NamedJob } from "../wire/driver-messages.ts";
 
 export const driverOptionNames: OptionNames<ConnectClusterOptions> = {
-  slotsMin: true,
-  masterWaitMs: true,
+  slotsMin: kinds.number(0),
+  masterWaitMs: kinds.duration,
   onEvent: kinds.callback,
   ...programNames,
   ...sessionNames,

@@ -38,7 +38,7 @@ const optionNames: OptionNames<KubernetesOptions> = {
   server: true,
   token: true,
   ca: true,
-  namespace: true,
+  namespace: kinds.text,
 };
 
 interface Stored {

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { userInfo } from "node:os";
-import { showValue, type OptionNames } from "@tutti/stdx";
+import { kinds, showValue, type OptionNames } from "@tutti/stdx";
 import { checkArguments, checkOptions } from "../../call-checks.ts";
 import { RuntimeError } from "../../runtime-error.ts";
 import { callHadoop, openStagingFiles } from "./hadoop-rest.ts";
@@ -40,12 +40,12 @@ const optionNames: OptionNames<YarnOptions> = {
   resourceManager: true,
   nameNode: true,
   archive: true,
-  user: true,
-  queue: true,
-  slotCount: true,
+  user: kinds.text,
+  queue: kinds.text,
+  slotCount: kinds.number(0),
   memoryBytes: true,
-  masterWaitMs: true,
-  classPath: true,
+  masterWaitMs: kinds.duration,
+  classPath: kinds.text,
 };
 
 const defaultClassPath = [

@@ -17,12 +17,12 @@ import { StatementBuffer, type ScriptStatement } from "./statement-buffer.ts";
 
 const checkScriptOptions: OptionChecker<SqlScriptOptions> = optionChecker<SqlScriptOptions>(
   {
-    file: true,
+    file: kinds.text,
     variables: true,
     onStatement: kinds.callback,
     onResult: kinds.callback,
     signal: kinds.signal,
-    timeoutMs: true,
+    timeoutMs: kinds.number(),
     onProgress: kinds.callback,
   },
   { aliases: { hivevar: "variables" } },
