@@ -33,7 +33,8 @@ function describeShortage(error: unknown): string {
 }
 
 /**
- * Repeats the first start of a server while it lacks disk space or descriptors. Returns undefined if the signal ends the wait.
+ * Repeats the first start of a server while it lacks disk space or descriptors. Returns undefined if the signal ends
+ * the wait.
  * @internal
  */
 export async function startWithSpace<Server>(

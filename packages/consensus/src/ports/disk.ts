@@ -4,7 +4,8 @@
  *
  * Contract: a write is durable once `sync` of its file has resolved. A new or renamed file is durable once
  * `syncDirectory` has resolved. Every rejection is final, except `EMFILE` and `ENFILE`, after which a running replica
- * repeats the call. The log never retries a failed sync, because the kernel may have dropped the pages that it could not write.
+ * repeats the call. The log never retries a failed sync, because the kernel may have dropped the pages that it could
+ * not write.
  */
 export interface Disk {
   /** Returns the names of all files. */

@@ -42,7 +42,8 @@ export class ClockWatch {
   }
 
   tick(loggedMs: number): void {
-    const [nowMs, atMs] = [this.#host.clock.nowMs(), this.#monotonicMs()];
+    const nowMs = this.#host.clock.nowMs();
+    const atMs = this.#monotonicMs();
     const announced = this.#announced;
     if (Math.abs(nowMs - atMs - announced.offsetMs) > jumpMs || atMs - announced.atMs > announceMs) {
       this.#announced = { atMs, offsetMs: nowMs - atMs };

@@ -20,7 +20,7 @@ interface Seat {
   readonly marks: WorkMarks;
 }
 
-/** The place of a session in a shared directory. A session that renews itself moves to a new folder if the old one is removed. */
+/** The place of a session in a shared directory. At a renewal, it moves to a new folder if the old one is removed. */
 export class Membership {
   readonly folder: string;
   readonly #directory: string;

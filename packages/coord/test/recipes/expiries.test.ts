@@ -1,6 +1,6 @@
 // After each expiry, every recipe is current again, or its reads throw.
 import { collectWarnings } from "@tutti/testkit";
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import { acls, connect, type Session, text } from "../../src/index.ts";
 import * as recipes from "../../src/recipes/index.ts";
 import { startServer } from "../../src/server/index.ts";
@@ -143,12 +143,15 @@ test.each([
 ])("with %j, a call that has waited connectTimeoutMs for a new session is %s", async (options, state) => {
   const { session, link, advance, stateOf } = await openScriptedWorld({
     ...options,
-    sessionTimeoutMs: 30,
+    sessionTimeoutMs: 30_000,
     connectTimeoutMs: 500,
+    backoffMs: 100,
+    backoffMsMax: 100,
   });
   const cache = recipes.createCache(session, "/");
   await cache.ready;
   link.reconnect("down");
+  while (session.state !== "connecting") await vi.advanceTimersByTimeAsync(1000);
   const call = session.exists("/");
   expect(await stateOf(call)).toBe("pending");
   await advance(400);
@@ -156,7 +159,7 @@ test.each([
   await advance(200);
   expect([await stateOf(call), await stateOf(cache.stopped)]).toEqual([state, "pending"]);
   link.reconnect();
-  await advance(1);
+  await advance(200);
   expect(await codeOf(session.exists("/"))).toBe("ok");
 });
 

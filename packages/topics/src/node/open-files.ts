@@ -3,7 +3,7 @@ import { type FileHandle, open } from "node:fs/promises";
 import type { FileShortage } from "@tutti/consensus";
 import { readFileLimit } from "@tutti/stdx/server";
 
-/** Returns the descriptors that log files may take. Three quarters of the limit are left for sockets and the program. */
+/** Returns the descriptors that log files may take. Three quarters of the limit stay for other uses. */
 export function logFilesMax(): number {
   return Math.min(16_384, Math.max(4, Math.floor((readFileLimit() ?? 1024) / 4)));
 }

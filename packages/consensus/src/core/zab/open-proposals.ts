@@ -169,8 +169,8 @@ export class OpenProposals {
   }
 
   /**
-   * Handles a proposal that is not in the log. `coveredAt` is the position of an installed snapshot that may include it.
-   * Then only the table of answers can tell, also "never applied".
+   * Handles a proposal that is not in the log. `coveredAt` is the position of an installed snapshot that may include
+   * it. Then only the table of answers can tell, also "never applied".
    */
   #supersede(open: OpenProposal, coveredAt: Zxid | undefined): void {
     const { proposal, request, spare } = open;

@@ -144,7 +144,7 @@ export class OpenCalls {
       this.#proposals.set(proposal, open);
       this.#byRequest.set(name, open);
       this.#parts.counts.proposed += 1;
-      // An attempt with the caller's id may still wait on another member, so no error could say that it is never applied.
+      // An attempt with the caller's id may still wait on another member, so no error could call it lost.
       const isRepeated = members === undefined && (this.#parts.isTyped || options.request !== undefined);
       const spare = isRepeated ? this.#spareOf(payload) : undefined;
       const input = { kind: "propose", proposal, client, sequence, payload, spare } as const;

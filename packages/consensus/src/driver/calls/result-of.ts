@@ -3,7 +3,7 @@ import { ConsensusError } from "../../consensus-error.ts";
 import type { Answer } from "./answer-table.ts";
 import type { ProposeResult } from "../replica.ts";
 
-/** Returns the result of an applied request. Throws if the state machine rejected it, or if the result is expired or invalid. */
+/** Returns the result of an applied request. Throws if it was rejected, or if the result is expired or invalid. */
 export function resultOf(known: Answer | "expired"): ProposeResult {
   if (known === "expired" || known.isUnknown === true) {
     throw new ConsensusError("proposal-expired", "the result of this request has expired", {

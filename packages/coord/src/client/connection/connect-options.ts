@@ -35,12 +35,12 @@ export interface ConnectOptions {
   /** Allows a read-only connection to a server that has lost its ensemble. Default false. */
   readonly allowReadOnly?: boolean;
   /**
-   * Whether a new session follows an expired one. A session expires if no server responds for 4/3 of its timeout.
+   * True to begin a new session after an expiry. A session expires if no server responds for 4/3 of its timeout.
    *
-   * - Default: it does, unless the program has created an ephemeral node itself, which would be missing in the new
+   * - Default: it begins, unless the program has created an ephemeral node itself, which would be missing in the new
    *   session. The nodes of recipes do not count. Calls wait for the new session for at most `connectTimeoutMs`.
-   * - True: it always does, and calls wait without a limit.
-   * - False: it never does. All further calls fail with `session-expired`.
+   * - True: it always begins, and calls wait without a limit.
+   * - False: it never begins. All further calls fail with `session-expired`.
    *
    * In a shared directory, it starts a new session if the directory was removed. The directory is created again if its
    * parent exists.

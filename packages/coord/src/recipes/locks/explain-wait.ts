@@ -25,8 +25,8 @@ export interface Wait extends LockPlace {
 }
 
 /**
- * Adds the holder to the timeout of a wait in a shared directory, and warns if the wait is long. Keeps the process alive
- * despite `unref`, because the work under the lock would otherwise never run.
+ * Adds the holder to the timeout of a wait in a shared directory, and warns if the wait is long. Keeps the process
+ * alive despite `unref`, because the work under the lock would otherwise never run.
  */
 export async function explainWait<T>(wait: Wait, waiting: Promise<T>): Promise<T> {
   const wire = sessionInternals.get(wait.session);

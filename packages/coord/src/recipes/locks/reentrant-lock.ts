@@ -32,8 +32,8 @@ const scopes = new AsyncLocalStorage<readonly Scope[]>();
  * lease is released.
  *
  * The holder of `hold` is its function, with all that the function calls. So concurrent calls of `hold` exclude each
- * other. The holder of an `acquire` outside of any `hold` is the returned object: until the release, all its users share
- * the lock.
+ * other. The holder of an `acquire` outside of any `hold` is the returned object: until the release, all its users
+ * share the lock.
  *
  * ```ts
  * import { connect } from "@tutti/coord";

@@ -37,8 +37,8 @@ export interface Group extends AsyncDisposable {
   /** Changes of the group. The paths are those of the members' nodes. */
   readonly events: EventSource<CacheEvents>;
   /**
-   * Resolves when the list is no longer updated, or the node of this member cannot be kept: with the error, or undefined
-   * after `close`.
+   * Resolves when the list is no longer updated, or the node of this member cannot be kept: with the error, or
+   * undefined after `close`.
    */
   readonly stopped: Promise<CoordError | undefined>;
   /** Leaves the group. While no server answers, it resolves when the session is over. See `PersistentNode.close`. */

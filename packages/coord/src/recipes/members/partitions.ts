@@ -33,7 +33,7 @@ export interface PartitionsOptions extends ClaimOptions {
 
 /** Changes of a member's partitions. */
 export interface PartitionsEvents {
-  /** This member owns the partition until the lease's signal aborts: at a loss, a move to another member, or `close`. */
+  /** This member owns the partition until the lease's signal aborts: at a loss, a move, or `close`. */
   acquired: [partition: string, lease: Lease];
   /** The partition was lost or given back. Another member may own it now. */
   released: [partition: string];

@@ -14,7 +14,7 @@ export class RecipeEnd {
     return this.#cause !== undefined;
   }
 
-  /** Takes the value of `stopped`, and returns it. A recipe whose session the program has closed keeps its last state. */
+  /** Takes the value of `stopped`, and returns it. After the close of its session, a recipe keeps its last state. */
   record(error: CoordError | undefined): CoordError | undefined {
     if (error?.code !== "closed") this.#cause ??= error;
     return error;
