@@ -437,3 +437,20 @@ test("a request that is a string, and unknown names of members and limits are re
   await expect(replica.reconfigure({ voters: [1], learners: [2] } as never)).rejects.toThrow("no option learners");
   expect(() => ticksOf({ syncLimit: 5 } as never)).toThrow("no option syncLimit");
 });
+
+test("a view is ended if its snapshot fails, and any failure but a full disk stops the replica", async () => {
+  const disk = createMemoryDisk();
+  const fail = (): Promise<never> => Promise.reject(new Error("EIO: the disk is broken"));
+  const storage = { ...disk, open: (name: string) => (name.startsWith("snapshot-") ? fail() : disk.open(name)) };
+  let isEnded = false;
+  async function* view(): AsyncGenerator<Uint8Array> {
+    try {
+      yield one;
+    } finally {
+      isEnded = true;
+    }
+  }
+  const replica = await open({ ...inPlace(), view }, { storage, snapshotEntries: 1 });
+  replica.propose(one).catch(() => undefined);
+  expect([(await replica.stopped)?.code, isEnded]).toEqual(["storage-failed", true]);
+});
