@@ -37,3 +37,16 @@ console.log((await Array.fromAsync(topic.read())).length);
 await topics.close();`);
   expect(output).toBe(String(count));
 });
+
+test.runIf(process.platform === "linux")("a server accepts only connections that leave it descriptors", async () => {
+  const output = await runLimited(`import { spawn } from "node:child_process";
+import { startKafkaServer } from ${sourceOf("server/index.ts")};
+const rejected = Promise.withResolvers();
+const server = await startKafkaServer({ port: 0, logger: { ...logger, warn: rejected.resolve } });
+const dial = \`for (let n = 0; n < 100; n += 1) require("net").connect(\${server.port}, "127.0.0.1").on("error", () => 0)\`;
+const clients = spawn(process.execPath, ["-e", dial], { stdio: "ignore" });
+console.log(await rejected.promise);
+clients.kill();
+await server.close();`);
+  expect(output).toMatch(/32 connections are open.*ulimit -n/);
+});
