@@ -182,13 +182,22 @@ function openRequest(url: URL, { method, headers, isOnce, agent }: Omit<Sent, "b
       request.off("timeout", giveUp);
       // Unread bytes mean that the reader is slow, and not the server.
       message.on("timeout", () => {
-        if (message.readableLength > 0) message.setTimeout(silentMsMax);
-        else message.destroy(silence());
+        const { bytesRead } = message.socket;
+        // After a blocked event loop, the timer runs before the socket is read.
+        setImmediate(() => {
+          if (message.readableEnded || message.destroyed) return;
+          if (message.complete) message.socket.unref();
+          else if (message.readableLength > 0 || message.socket.bytesRead > bytesRead) message.setTimeout(silentMsMax);
+          else message.destroy(silence());
+        });
       });
       // A wrong `content-length` would cut a file off. The parser rejects the surplus, unless it arrives later.
       request.on("error", (cause: NodeJS.ErrnoException) => {
         if (method === "GET" && message.complete && cause.code?.startsWith("HPE_") === true)
           message.destroy(new Error("the server sent data after the end of its response", { cause }));
+        // Without a length or chunks, Node.js would take a reset for the end of the body.
+        const isUnframed = (message.headers["content-length"] ?? message.headers["transfer-encoding"]) === undefined;
+        if (isUnframed && !message.complete && cause.code === "ECONNRESET") message.destroy(cause);
       });
       resolve(message);
     });

@@ -143,3 +143,14 @@ test.each([
 ])("%s is an error", async (_, answer, message) => {
   await expect(textOf(await serveTexts(answer))).rejects.toThrow(message);
 });
+
+test("a reset is not the end of a body without a length", async () => {
+  const accepted = Promise.withResolvers<Socket>();
+  const server = createTcpServer((socket) => {
+    socket.once("data", () => socket.write("HTTP/1.1 200 OK\r\n\r\na,b\n"));
+    accepted.resolve(socket);
+  });
+  const body = bodyOf((await openHttp(`http://${await listen(server)}/`)).body);
+  (await accepted.promise).resetAndDestroy();
+  await expect(body).rejects.toThrow("ECONNRESET");
+});
