@@ -374,6 +374,19 @@ test("every function with options rejects an unknown option", async () => {
   expect(await uncheckedOptions("dataset", calls, [...ofOtherPackages, ...withoutOptions])).toEqual([]);
 });
 
+const withSetting = (key: string, value: string) => createContext({ settings: { [key]: value } }).close();
+
+test("a setting that only tunes Spark is no mistake, also if it ends like one that applies", async () => {
+  for (const key of ["spark.io.compression.codec", "spark.sql.orc.compression.codec", "spark.sql.shuffle.partitions"])
+    await expect(withSetting(key, "1")).resolves.toBeUndefined();
+});
+
+test("a stage that was saved with a number for a flag loads", async () => {
+  const stage = ml.hashingTf({ ...named, isNormalized: true });
+  const saved = { ...JSON.parse(JSON.stringify(stage)), isNormalized: 1 };
+  expect(JSON.stringify(await call(stage, "load", saved))).toBe(JSON.stringify(stage));
+});
+
 describe("a mistake in a call is an error", () => {
   test.each<[string, () => unknown]>([
     ["writeTo has no option checkpointLocation (use checkpoint)", () => runStream({ checkpointLocation: output() })],
@@ -448,6 +461,14 @@ describe("a mistake in a call is an error", () => {
       "parallelize: the options must be an object, got a number; did you mean { partitionCount: … }?",
       () => call(tutti, "parallelize", [1], 4),
     ],
+    ["tokenizer.transform takes 1 argument", () => call(ml.tokenizer(named), "transform", frame, { output: "z" })],
+    ["signal must be an AbortSignal", () => call(numbers, "count", { signal: 5 })],
+    [
+      "did you mean spark.sql.sources.partitionOverwriteMode?",
+      () => withSetting("spark.sql.partitionOverwriteMode", "dynamic"),
+    ],
+    ["did you mean spark.sql.caseSensitive?", () => withSetting("spark.sql.caseSensitve", "true")],
+    ["retainGroupColumns=false is not supported", () => withSetting("spark.sql.retainGroupColumns", "false")],
     ["did you mean { columns: … }?", () => call(frame.na, "drop", ["x"])],
     ["did you mean { rounds: … }?", () => call(createGraph({ edges }), "pageRank", 1)],
     ["master (use threads) or appName;", () => createContext({ appName: "a", master: "local" } as object).close()],

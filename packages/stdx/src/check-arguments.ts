@@ -31,10 +31,15 @@ export function problemOfArguments(
   if (args.length <= count || isFromIteration(args)) return undefined;
   const given = Array.from(args).findLastIndex((one) => one !== undefined) + 1;
   if (given <= count) return undefined;
-  const isCallback = typeof args[given - 1] === "function";
-  const remedy = hint ?? (isCallback ? "it takes no callback there" : undefined);
+  const remedy = hint ?? remedyFor(args[given - 1], given);
   const taken = count === 0 ? "no arguments" : count === 1 ? "1 argument" : `${count} arguments`;
   return `${caller} takes ${taken}, got ${given}${remedy === undefined ? "" : `; ${remedy}`}`;
+}
+
+function remedyFor(last: unknown, given: number): string | undefined {
+  if (typeof last === "function") return "it takes no callback there";
+  // Array.from and iterators pass an index without their collection. The first one is 0.
+  return given === 2 && last === 0 ? "if it is a callback that gets an index, wrap it in an arrow function" : undefined;
 }
 
 /**

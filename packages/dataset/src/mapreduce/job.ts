@@ -1,3 +1,4 @@
+import { kinds } from "@tutti/stdx";
 import { checkFunction } from "../base/check-argument.ts";
 import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
 import type { Context } from "../context.ts";
@@ -65,7 +66,7 @@ const checkJobOptions: OptionChecker<AnyOptions> = optionChecker<AnyOptions>(
     reducers: true,
     group: true,
     output: true,
-    signal: true,
+    signal: kinds.signal,
     timeoutMs: true,
   },
   { aliases: { map: "mapper", combine: "combiner", reduce: "reducer", numReduceTasks: "reducers" } },

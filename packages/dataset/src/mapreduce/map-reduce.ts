@@ -1,4 +1,4 @@
-import { showValue } from "@tutti/stdx";
+import { kinds, showValue } from "@tutti/stdx";
 import { checkArguments } from "../base/call-checks.ts";
 import { checkRdd, RddHandle } from "../rdd/api/rdd-handle.ts";
 import { checkCount, checkFunction } from "../base/check-argument.ts";
@@ -82,7 +82,7 @@ const checkJobOptions: OptionChecker<AnyOptions> = optionChecker<AnyOptions>(
     reducers: true,
     group: true,
     output: true,
-    signal: true,
+    signal: kinds.signal,
     timeoutMs: true,
   },
   { aliases: { mapper: "map", combiner: "combine", reducer: "reduce", numReduceTasks: "reducers" } },

@@ -1,3 +1,4 @@
+import { checkArguments } from "../base/call-checks.ts";
 import { checkFraction } from "../base/check-argument.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import { sessionOf } from "../frame/data-frame-handle.ts";
@@ -62,6 +63,7 @@ export function createTransformer<T>(operation: string, makeSteps: () => readonl
   const steps = (): readonly Step[] => (made ??= makeSteps().map((step) => ({ ...step, operation })));
   const functions: StageFunctions = {
     transform(frame) {
+      checkArguments(`${operation}.transform`, arguments, 1, "set the options when you create the stage");
       planOf("transform", frame);
       return sessionOf(frame).host.warnings.around(() => applySteps(frame as DataFrame, steps()));
     },

@@ -1,4 +1,5 @@
 import { BuilderStep, showValue } from "@tutti/stdx";
+import { checkMethods } from "../../call-checks.ts";
 import { answerCodeOf, CoordError } from "../../coord-error.ts";
 import { errorCodes } from "../../protocol/error-codes.ts";
 import type { MultiOp } from "../../protocol/multi-request.ts";
@@ -185,3 +186,7 @@ export class Transaction<Results extends readonly unknown[] = readonly []> {
     return next;
   }
 }
+
+checkMethods("transaction", Transaction.prototype, {
+  counts: { create: 3, set: 3, delete: 2, check: 2, guard: Infinity },
+});

@@ -53,6 +53,7 @@ const fulfilled =
 function unsupported(key: string, value: string): string | undefined {
   const isOn = value.toLowerCase() === "true";
   if (flagKeys.has(key) && !/^(true|false)$/i.test(value)) return `${key} must be true or false, got ${value}`;
+  if (key === "snapSizeLimitInKb" && !/^-?\d+$/.test(value)) return `${key} must be an integer, got ${value}`;
   if (key.startsWith("group.") || key.startsWith("weight.")) return `${key}: hierarchical quorums are not supported`;
   if (key === "tutti.protocol" && value !== "zab" && value !== "paxos")
     return `${key} must be zab or paxos, got ${value}`;

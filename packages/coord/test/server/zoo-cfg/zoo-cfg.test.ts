@@ -79,6 +79,7 @@ describe("a zoo.cfg", () => {
     ["datadir=/data", "(did you mean dataDir?)"],
     ["zookeeper.sslQuorum=true", "(did you mean sslQuorum?)"],
     ["ssl.clientauth=need", "(did you mean ssl.clientAuth?)"],
+    ["snapSizeLimitInKb=4GB", "must be an integer, got 4GB"],
     ["foo=bar", "foo is no setting of ZooKeeper or Tutti"],
     ["sessionRequireClientSASLAuth=yes", "must be true or false, got yes"],
   ])("must not have the mistake %s", (line, message) => {

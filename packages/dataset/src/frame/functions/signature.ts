@@ -1,3 +1,4 @@
+import { isFromIteration } from "@tutti/stdx";
 import type { Column } from "../columns/column.ts";
 import type { Literal, Moment, MomentText, NullIn, Numeric, Valued } from "../columns/column-types.ts";
 import type { Int } from "../columns/schema.ts";
@@ -74,17 +75,21 @@ export interface Keeping<A> {
 export type Whole = number | bigint;
 export type { Moment, Numeric };
 
+/** Leaves out absent arguments, and the index and the array that `map` passes. */
+function ownArguments(args: readonly unknown[]): readonly unknown[] {
+  return (isFromIteration(args) ? args.slice(0, -2) : args).filter((arg) => arg !== undefined);
+}
+
 /** Creates the function of a name. Its signature is at its export, and its meaning in the registry. */
 export function define<F>(name: string): F {
-  const build = (...args: readonly unknown[]): Column<never> =>
-    callWithNames(name, ...args.filter((arg) => arg !== undefined));
+  const build = (...args: readonly unknown[]): Column<never> => callWithNames(name, ...ownArguments(args));
   return build as unknown as F;
 }
 
 /** Like {@link define}, for a function whose first `count` arguments are columns, so that a string there is a name. */
 export function defineOverColumns<F>(name: string, count: number = 1): F {
   const build = (...args: readonly unknown[]): Column<never> =>
-    call(name, ...args.filter((arg) => arg !== undefined).map((arg, index) => (index < count ? columnOf(arg) : arg)));
+    call(name, ...ownArguments(args).map((arg, index) => (index < count ? columnOf(arg) : arg)));
   return build as unknown as F;
 }
 

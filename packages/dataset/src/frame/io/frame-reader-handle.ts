@@ -19,9 +19,9 @@ import type { FrameReader } from "./frame-reader.ts";
 
 type Paths = Parameters<FrameReader["text"]>[0];
 
-/** `basePath`: the paths are single files, and the `name=value` directories below this directory are columns. */
 const hints = { from: "pass options to the source, as in deltaTable(path, options)" };
 
+/** `basePath`: the paths are single files, and the `name=value` directories below this directory are columns. */
 export function createFrameReader(session: FrameSession, schema?: Schema, basePath?: string): FrameReader {
   // A cluster infers Spark's types by itself.
   const infersAsSpark = session.host.conventions === "spark" && session.host.isOnSpark !== true;

@@ -61,7 +61,7 @@ const checkNames: OptionChecker<AnyOptions> = mlOptionChecker<AnyOptions>({
   foldCount: kinds.count(2),
   seed: true,
   stratify: true,
-  signal: true,
+  signal: kinds.signal,
 });
 
 /** Compares estimators on rows that they were not fitted on, and fits the best one on all rows. */

@@ -20,7 +20,10 @@ export function createSettingsStage<T>(
   ...steps: readonly Step[]
 ): T {
   const load = (data: unknown): T => {
-    const saved = data === null ? settings : checkModelData(data, { kind });
+    const saved = { ...(data === null ? settings : checkModelData(data, { kind })) };
+    // Releases up to 0.1.10 saved any value that a program gave for a flag.
+    for (const [name, value] of Object.entries(saved))
+      if (typeof settings[name] === "boolean") saved[name] = Boolean(value);
     const changed = Object.keys(settings).filter(
       (name) => JSON.stringify(saved[name]) !== JSON.stringify(settings[name]),
     );

@@ -13,7 +13,7 @@ export const partitionAliases: Readonly<Record<string, "partitionCount">> = {
 };
 
 export const checkActionOptions: OptionChecker<ActionOptions> = optionChecker({
-  signal: true,
+  signal: kinds.signal,
   timeoutMs: kinds.duration,
 });
 

@@ -1,6 +1,6 @@
 import { collectWarnings } from "@tutti/testkit";
 import { expect, expectTypeOf, test } from "vitest";
-import { arraySort, col, toJson, transform } from "../../../src/index.ts";
+import { arraySort, col, type Column, round, toJson, transform } from "../../../src/index.ts";
 import { openWithFolder } from "../../open-with-folder.ts";
 
 const { tutti } = await openWithFolder();
@@ -36,4 +36,10 @@ test("toJson rejects a column in place of its options", () => {
   expect(() => toJson(col<readonly object[]>("a"), col("b"))).toThrow(
     "toJson: the options must be an object, got a column",
   );
+});
+
+test("a function does not take the index of an array's map for an argument", async () => {
+  const numbers = tutti.createDataFrame([{ x: 1.26, y: 2.26 }]);
+  const rounded = ["x", "y"].map(round as (name: string) => Column<number>);
+  expect((await numbers.select(...rounded).collect()).map(Object.values)).toEqual([[1, 2]]);
 });

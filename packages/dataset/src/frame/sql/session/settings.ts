@@ -34,6 +34,12 @@ const engineValues = {
   "spark.sql.parquet.mergeSchema": ["false"],
   "spark.sql.files.ignoreCorruptFiles": ["false"],
   "spark.sql.files.ignoreMissingFiles": ["false"],
+  "spark.files.ignoreCorruptFiles": ["false"],
+  "spark.files.ignoreMissingFiles": ["false"],
+  "spark.sql.retainGroupColumns": ["true"],
+  "spark.sql.groupByAliases": ["true"],
+  "spark.sql.function.concatBinaryAsString": ["false"],
+  "spark.sql.function.eltOutputAsString": ["false"],
   "spark.sql.jsonGenerator.ignoreNullFields": ["true"],
   "spark.sql.mapKeyDedupPolicy": ["EXCEPTION"],
   "spark.databricks.delta.retentionDurationCheck.enabled": ["true", "false"],
@@ -82,14 +88,17 @@ export function checkSetting(key: string, value: string, { isOnSpark }: { readon
       "invalid-argument",
       `the setting ${key}=${value} is not supported; it must be ${values.join(" or ")}`,
     );
-  const lastPart = (name: string): string => name.replace(/^.*\.(?=\w{9})/, "").toLowerCase();
   const obeyed = [...knownValues.keys(), ...Object.keys(limits), timeZoneKey, warehouseKey];
-  if (obeyed.includes(key)) return;
-  const meant = obeyed.find(
-    (one) => lastPart(one) === lastPart(key) || editDistance(one.toLowerCase(), key.toLowerCase()) <= 2,
-  );
-  if (meant !== undefined && key.startsWith("spark."))
-    throw invalidArgument(`the setting ${key} does not exist; did you mean ${meant}?`);
+  if (obeyed.includes(key) || !key.startsWith("spark.")) return;
+  const meant = obeyed.find((one) => isMisspelled(key.toLowerCase(), one.toLowerCase()));
+  if (meant !== undefined) throw invalidArgument(`the setting ${key} does not exist; did you mean ${meant}?`);
+}
+
+/** True if a key is the setting `known` with a typo, or without one of its middle parts. */
+function isMisspelled(key: string, known: string): boolean {
+  const parts = known.split(".");
+  const lacksPart = (index: number): boolean => parts.toSpliced(index, 1).join(".") === key;
+  return editDistance(key, known) <= 2 || parts.slice(0, -1).some((_, index) => lacksPart(index));
 }
 
 /** Checks the settings or variables that a program passes. */
