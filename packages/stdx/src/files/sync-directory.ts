@@ -47,8 +47,8 @@ export async function makeDirectoryDurably(directory: string, mode = 0o777): Pro
 }
 
 /**
- * Like `makeDirectoryDurably`, but only this user can enter the directory. Its parents follow the umask, and a directory
- * that exists keeps its mode.
+ * Like `makeDirectoryDurably`, but only this user can enter the directory. Its parents follow the umask, and a
+ * directory that exists keeps its mode.
  */
 export async function makePrivateDirectory(directory: string): Promise<void> {
   await makeDirectoryDurably(dirname(resolve(directory)));

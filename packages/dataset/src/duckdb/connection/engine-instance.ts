@@ -17,7 +17,7 @@ import { JsRegistry } from "./js-registry.ts";
 import { MacroCatalog } from "./macro-catalog.ts";
 import { PreparedQueries } from "./prepared-queries.ts";
 import { wrongOptimizers } from "./wrong-optimizers.ts";
-import { SpillDirectory } from "./spill-directory.ts";
+import { SpillDirectory } from "../../files/spill-directory.ts";
 
 export interface ConnectOptions extends Partial<TaskOptions> {
   /** Aborting its signal ends the statement in flight, and rejects later ones. */

@@ -1,7 +1,9 @@
 /** The kind of token that a hole of an SQL text is in. */
 export type HolePlace = "code" | "comment" | "quotes";
 
-/** The start of a block comment; a line comment; quoted strings and names; a word, which may contain `$` or end in E. */
+/**
+ * The start of a block comment; a line comment; quoted strings and names; a word, which may contain `$` or end in E.
+ */
 const token =
   /\/\*|--[^\n\r]*|[eE]'(?:[^'\\]|\\[^]|''|'\s*[\n\r]\s*')*'|'[^']*'|"[^"]*"|(\$(?:[A-Za-z_\u0080-\uffff][\w\u0080-\uffff]*)?\$)[^]*?\1|[A-Za-z_\u0080-\uffff][\w$\u0080-\uffff]*/g;
 
@@ -10,7 +12,9 @@ export function placesOfHoles(parts: readonly string[]): readonly HolePlace[] {
   const text = parts.join("(");
   const tokens = new RegExp(token);
   let place: HolePlace = "code";
-  let [start, end, hole] = [0, 0, -1];
+  let start = 0;
+  let end = 0;
+  let hole = -1;
   return parts.slice(0, -1).map((part) => {
     hole += part.length + 1;
     while (end <= hole) {

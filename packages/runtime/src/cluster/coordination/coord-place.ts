@@ -18,7 +18,9 @@ export interface CoordOptions {
   readonly coord: string;
   /** How long a process may be unreachable before others take over. Default: 10,000. */
   readonly sessionTimeoutMs?: number;
-  /** Other options of `connect` in `@tutti/coord`: credentials, TLS. With a login, `acl` defaults to `acls.creatorOnly`. */
+  /**
+   * Other options of `connect` in `@tutti/coord`: credentials, TLS. With a login, `acl` defaults to `acls.creatorOnly`.
+   */
   readonly coordOptions?: Omit<ConnectOptions, "sessionTimeoutMs" | "signal" | "chroot">;
 }
 

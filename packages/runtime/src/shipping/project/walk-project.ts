@@ -15,8 +15,9 @@ import {
 } from "./project-paths.ts";
 
 /**
- * Why a file is not sent: it looks like a secret or fewer users can read it than `package.json`, Git ignores it, `exclude` names it, it is beyond the limits, it is a
- * link to something that is not sent, it cannot be read, or the project has no root.
+ * Why a file is not sent: it looks like a secret or fewer users can read it than `package.json`, Git ignores it,
+ * `exclude` names it, it is beyond the limits, it is a link to something that is not sent, it cannot be read, or the
+ * project has no root.
  */
 export type OmissionReason = "secret" | "ignored" | "excluded" | "too-large" | "link" | "unreadable" | "no-root";
 

@@ -1,5 +1,5 @@
 import { mkdirSync, rmdirSync } from "node:fs";
-import { reserveDirectory, type ReservedDirectory } from "../../files/fragment-directory.ts";
+import { reserveDirectory, type ReservedDirectory } from "./fragment-directory.ts";
 
 /**
  * The directory for the spill files of an engine. The engine would create it readable by all users, so it exists, as a
