@@ -32,7 +32,7 @@ const machine = {
     yield Uint8Array.of(count);
   },
   restore([chunk]) {
-    count = chunk[0];
+    count = chunk?.[0] ?? 0;
   },
 };
 const { transport } = createMemoryNetwork();
