@@ -1,13 +1,13 @@
+import { warnOnce } from "@tutti/stdx";
 import { expect, onTestFinished, test } from "vitest";
 import { createMemoryDisk, createMemoryNetwork, openReplica, zab } from "../../../../consensus/src/index.ts";
-import { connect } from "../../../../coord/src/index.ts";
-import { createLock } from "../../../../coord/src/recipes/index.ts";
+import { connect, json } from "../../../../coord/src/index.ts";
+import { openSettings } from "../../../../coord/src/recipes/index.ts";
 import { startServer } from "../../../../coord/src/server/index.ts";
 import { createExecutor, perThread, type Logger } from "../../../../runtime/src/index.ts";
 import { openTopics } from "../../../../topics/src/index.ts";
 
 const causes: Record<string, (logger: Logger) => Promise<unknown>> = {
-  "an unknown option": (logger) => createExecutor({ logger, thread: 1 } as never).close(),
   async "a thread of an executor"(logger) {
     await using executor = createExecutor({ logger, threads: 1 });
     const value = perThread(
@@ -17,7 +17,11 @@ const causes: Record<string, (logger: Logger) => Promise<unknown>> = {
     await executor.submit(() => value());
   },
   async "the machine of a replica"(logger) {
-    const machine = { apply: () => "text" as never, snapshot: () => [], restore() {} };
+    const machine = {
+      apply: () => warnOnce("TUTTI_OPERATION", "the machine has a problem") as undefined,
+      snapshot: () => [],
+      restore() {},
+    };
     const parts = { protocol: zab(), storage: createMemoryDisk(), transport: createMemoryNetwork().transport };
     await using replica = await openReplica({ id: 1, members: [1], bootstrap: true, machine, logger, ...parts });
     await replica.propose(new Uint8Array(1));
@@ -25,7 +29,8 @@ const causes: Record<string, (logger: Logger) => Promise<unknown>> = {
   async "a recipe of a session"(logger) {
     await using server = await startServer({ port: 0 });
     await using session = await connect(server, { logger });
-    createLock(session, "/lock", { names: "other" as never });
+    await session.create("/config/limit", "{", { parents: true });
+    await openSettings(session, "/config", { limit: { codec: json<number>(), default: 1 } });
   },
   async "the codec of a topic"(logger) {
     await using topics = await openTopics({ logger });
