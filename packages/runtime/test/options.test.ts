@@ -115,6 +115,7 @@ test.each<[string, (executor: Executor) => unknown]>([
     "startMaster: onEvent must be a function, got an object",
     () => startMaster({ coord: "127.0.0.1:1", onEvent: console as never }),
   ],
+  ["did you mean { drainMs: … }?", (executor) => executor.close("5000" as never)],
   ["env cannot change TZ", () => createExecutor({ env: { TZ: "Pacific/Chatham" } })],
 ])("a mistake is an error: %s", async (message, action) => {
   await using executor = createExecutor(null as never);

@@ -43,6 +43,8 @@ export {
   type WarningCode,
   type WarningSink,
 } from "./warnings.ts";
+export { clientTlsNames } from "./tls-names.ts";
 export { whenUnreachable } from "./when-unreachable.ts";
 export { withoutCode } from "./without-code.ts";
+export { isSignalName } from "./is-signal-name.ts";
 export { isOutOfSpace } from "./is-out-of-space.ts";

@@ -1,4 +1,4 @@
-import { formatAddress, isFromIteration, type OptionRules, processClock } from "@tutti/stdx";
+import { clientTlsNames, formatAddress, isFromIteration, type OptionRules, processClock } from "@tutti/stdx";
 import { checkArguments, checkOptions } from "../call-checks.ts";
 import { isFinal } from "../core/client/session-state.ts";
 import { CoordError } from "../coord-error.ts";
@@ -110,6 +110,7 @@ export async function connectWithClock(
   checkOptions("connect", options, connectOptionNames, optionRules);
   const resolved = resolveConnectOptions(options);
   const { auth = [], chroot: below = "/", signal, acl } = options;
+  checkOptions<object>("connect: tls", options.tls, clientTlsNames);
   checkOptions("connect: sasl", options.sasl, { user: true, password: true });
   for (const entry of auth) checkOptions("connect: an entry of auth", entry, { scheme: true, credential: true });
   validatePath(below, "connect");

@@ -1,4 +1,4 @@
-import { kinds, startDeadline } from "@tutti/stdx";
+import { isSignalName, kinds, startDeadline } from "@tutti/stdx";
 import { checkOptions } from "../call-checks.ts";
 import { RuntimeError } from "../runtime-error.ts";
 
@@ -45,8 +45,7 @@ export class OpenWork {
    * once.
    */
   async close(options: CloseOptions | undefined, end: () => Promise<void>): Promise<void> {
-    // `close` may be a listener that gets the name of a signal.
-    if (typeof options !== "string")
+    if (!isSignalName(options))
       checkOptions("executor.close", options, { drainMs: kinds.orNull(kinds.duration) }, { bare: "drainMs" });
     const drainMs = options?.drainMs ?? 0;
     this.#isClosing = true;

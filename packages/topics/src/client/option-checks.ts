@@ -33,7 +33,7 @@ export function checkPresent(caller: string, argument: unknown, field: string): 
 }
 
 export const topicsOptionNames: OptionNames<TopicsOptions> = {
-  directory: true,
+  directory: kinds.text,
   durability: kinds.oneOf("process", "disk"),
   diskReserveBytes: kinds.orNull(kinds.count()),
   // `openCheckedTopics` checks it, because a server ignores it if it gets open topics.
@@ -220,6 +220,7 @@ const recordRules: OptionRules<AnyRecord> = {
 /** Throws for unknown fields. A program may forward a record that it has read, with all its fields. */
 export function checkRecord(caller: string, record: AnyRecord): void {
   checkPresent(caller, record, "value");
+  if (record.headers === null) throw invalidOptions(`${caller}: headers must be an object, got null`);
   const isConsumed = (record as Partial<TopicRecord> | undefined)?.headerList !== undefined;
   checkOptions(caller, record, isConsumed ? consumedNames : recordNames, recordRules);
 }

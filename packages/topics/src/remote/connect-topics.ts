@@ -1,5 +1,6 @@
 import type { ConnectionOptions } from "node:tls";
 import {
+  clientTlsNames,
   guardLogger,
   isFromIteration,
   type HostPort,
@@ -145,6 +146,7 @@ export async function connectCluster(
   const { tls, sasl, clientId = "tutti", connectTimeoutMs = 5000, timeoutMs, logger } = orNone(options);
   if (tls !== undefined && typeof tls !== "boolean" && typeof tls !== "object")
     throw invalidOptions(`connectTopics: tls must be true, false or options of tls.connect, got a ${typeof tls}`);
+  if (typeof tls === "object") checkOptions<object>("connectTopics: tls", tls, clientTlsNames);
   const login = sasl ? checkedLogin(sasl) : undefined;
   // Loaded only if needed, because topics in this process must start quickly.
   const { clientDialer } = await import("./client-wire.ts");

@@ -1,4 +1,4 @@
-import { kinds, type ForeignOption, type OptionNames, type OptionRules } from "@tutti/stdx";
+import { isSignalName, kinds, type ForeignOption, type OptionNames, type OptionRules } from "@tutti/stdx";
 import { checkOptions } from "../../call-checks.ts";
 import type {
   CallOptions,
@@ -100,6 +100,7 @@ export function checked<Options extends CallOptions>(
   options: Options | undefined,
   names: OptionNames<CallOptions> = callNames,
 ): Options {
+  if (isSignalName(options)) options = undefined;
   checkCall<CallOptions>(caller, options, names);
   return {
     ...options,

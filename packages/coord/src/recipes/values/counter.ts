@@ -83,6 +83,6 @@ export function createCounter(session: Session, path: string): Counter {
         return waitWithin(removed, checked("counter.close", options), `close counter ${path}`);
       },
     },
-    { counts: { get: 1, add: 2, compareAndSet: 3, close: 1 } },
+    { counts: { get: 1, add: 2, compareAndSet: 3, close: Infinity } },
   );
 }

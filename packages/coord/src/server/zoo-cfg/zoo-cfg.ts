@@ -53,7 +53,6 @@ const fulfilled =
 function unsupported(key: string, value: string): string | undefined {
   const isOn = value.toLowerCase() === "true";
   if (flagKeys.has(key) && !/^(true|false)$/i.test(value)) return `${key} must be true or false, got ${value}`;
-  if (key === "snapSizeLimitInKb" && !/^-?\d+$/.test(value)) return `${key} must be an integer, got ${value}`;
   if (key.startsWith("group.") || key.startsWith("weight.")) return `${key}: hierarchical quorums are not supported`;
   if (key === "tutti.protocol" && value !== "zab" && value !== "paxos")
     return `${key} must be zab or paxos, got ${value}`;
@@ -65,25 +64,29 @@ function unsupported(key: string, value: string): string | undefined {
   return undefined;
 }
 
-type Setting = (value: string, options: Record<string, unknown>) => void;
+/** Sets an option. Returns the rule that the value breaks; undefined: it is valid. */
+type Setting = (value: string, options: Record<string, unknown>) => string | undefined;
 
-function number(name: keyof ServerOptions): Setting {
+function number(name: keyof ServerOptions, convert: (given: number) => number = Number): Setting {
   return (value, options) => {
-    options[name] = /^-?\d+$/.test(value) ? Number(value) : Number.NaN;
+    // ZooKeeper's guide writes jute.maxbuffer in hexadecimal.
+    if (!/^(-?\d+|0x[\da-f]+)$/i.test(value)) return "an integer";
+    options[name] = convert(Number(value));
+    return undefined;
   };
 }
 
-function kilobytes(name: keyof ServerOptions): Setting {
-  return (value, options) => {
-    // As in ZooKeeper, 0 or less means no limit.
-    options[name] = Number(value) > 0 ? Number(value) * 1024 : Number.MAX_SAFE_INTEGER;
-  };
+/** As in ZooKeeper, 0 or less means no limit. */
+function bytesOfKilobytes(kilobytes: number): number {
+  return kilobytes > 0 ? kilobytes * 1024 : Number.MAX_SAFE_INTEGER;
 }
 
 function flag(name: keyof ServerOptions): Setting {
-  return (value, options) => {
-    options[name] = value.toLowerCase() === "true";
-  };
+  return (value, options) => void (options[name] = value.toLowerCase() === "true");
+}
+
+function verbatim(name: keyof ServerOptions): Setting {
+  return (value, options) => void (options[name] = value);
 }
 
 const words: Setting = (value, options) => {
@@ -92,12 +95,13 @@ const words: Setting = (value, options) => {
   options["fourLetterWords"] = listed.includes("*")
     ? "*"
     : (listed.filter((word) => known.includes(word)) as FourLetterWord[]);
+  return undefined;
 };
 
 /** Settings by key. System properties have the same names, with or without the prefix `zookeeper.`. */
 const settings: ReadonlyMap<string, Setting> = new Map<string, Setting>([
   ["clientPort", number("port")],
-  ["clientPortAddress", (value, options) => (options["host"] = value)],
+  ["clientPortAddress", verbatim("host")],
   ["tickTime", number("tickTimeMs")],
   ["minSessionTimeout", number("sessionTimeoutMsMin")],
   ["maxSessionTimeout", number("sessionTimeoutMsMax")],
@@ -105,12 +109,12 @@ const settings: ReadonlyMap<string, Setting> = new Map<string, Setting>([
   ["maxCnxns", number("connectionsMax")],
   ["fsync.warningthresholdms", number("slowDiskMs")],
   ["tutti.diskStallMs", number("diskStallMs")],
-  ["tutti.protocol", (value, options) => (options["protocol"] = value)],
+  ["tutti.protocol", verbatim("protocol")],
   ["tutti.networkTrusted", flag("isNetworkTrusted")],
   ["audit.enable", flag("audit")],
   ["4lw.commands.whitelist", words],
   ["snapCount", number("snapshotTxns")],
-  ["snapSizeLimitInKb", kilobytes("snapshotBytes")],
+  ["snapSizeLimitInKb", number("snapshotBytes", bytesOfKilobytes)],
   ["globalOutstandingLimit", number("outstandingMax")],
   ["jute.maxbuffer", number("frameBytesMax")],
   ["extendedTypesEnabled", flag("extendedTypesEnabled")],
@@ -118,8 +122,8 @@ const settings: ReadonlyMap<string, Setting> = new Map<string, Setting>([
   ["reconfigEnabled", flag("reconfigEnabled")],
   ["readonlymode.enabled", flag("readOnlyMode")],
   ["znode.container.checkIntervalMs", number("reapIntervalMs")],
-  ["X509AuthenticationProvider.superUser", (value, options) => (options["superSubject"] = value)],
-  ["DigestAuthenticationProvider.superDigest", (value, options) => (options["superDigest"] = value)],
+  ["X509AuthenticationProvider.superUser", verbatim("superSubject")],
+  ["DigestAuthenticationProvider.superDigest", verbatim("superDigest")],
 ]);
 
 const pathKeys: ReadonlySet<string> = new Set([
@@ -218,8 +222,10 @@ export function parseZooCfg(text: string, properties: Readonly<Record<string, st
     else if (operationsKeys.has(key)) operationsGiven.set(key, value);
     else if (authKeys.has(key)) authGiven.set(key, value);
     else if (key === "quorumListenOnAllIPs") listensOnAll = value.toLowerCase() === "true";
-    else if (setting !== undefined) setting(value, options);
-    else if (unusedKeys.has(key) || limitNames.has(key)) continue;
+    else if (setting !== undefined) {
+      const rule = setting(value, options);
+      if (rule !== undefined) problems.push(`${key} must be ${rule}, got ${value}`);
+    } else if (unusedKeys.has(key) || limitNames.has(key)) continue;
     else if (!isZooKeeperKey(key)) problems.push(unknownKey(key));
     else if (!fulfilled.test(value)) ignored.push(key);
   }

@@ -69,6 +69,10 @@ describe("a zoo.cfg", () => {
     expect(config.options).toMatchObject({ snapshotTxns: 7, frameBytesMax: 1000, extendedTypesEnabled: true });
   });
 
+  test("may have a hexadecimal number", () => {
+    expect(parseZooCfg(`${minimal}jute.maxbuffer=0xfffff\n`).options.frameBytesMax).toBe(1_048_575);
+  });
+
   test("may have other settings of ZooKeeper, which are reported as ignored", () => {
     const { ignored } = parseZooCfg(`${minimal}authProvider.1=x\npreAllocSize=1\n`, { "zookeeper.log.dir": "logs" });
     expect(ignored).toEqual(["authProvider.1", "preAllocSize", "log.dir"]);
@@ -80,6 +84,7 @@ describe("a zoo.cfg", () => {
     ["zookeeper.sslQuorum=true", "(did you mean sslQuorum?)"],
     ["ssl.clientauth=need", "(did you mean ssl.clientAuth?)"],
     ["snapSizeLimitInKb=4GB", "must be an integer, got 4GB"],
+    ["tickTime=2000 # ms", "tickTime must be an integer, got 2000 # ms"],
     ["foo=bar", "foo is no setting of ZooKeeper or Tutti"],
     ["sessionRequireClientSASLAuth=yes", "must be true or false, got yes"],
   ])("must not have the mistake %s", (line, message) => {
