@@ -1,8 +1,8 @@
-import { chmodSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { scratchFolder } from "@tutti/testkit";
-import { expect, test, vi } from "vitest";
-import { startClusterExecutor } from "../../src/cluster/index.ts";
+import { describe, expect, test, vi } from "vitest";
+import { startClusterExecutor, startMaster, startWorker } from "../../src/cluster/index.ts";
 import { linkOptions } from "../../src/cluster/wire/cluster-link.ts";
 
 /** Returns the name of the secret file in a new home directory. */
@@ -36,4 +36,36 @@ test.skipIf(process.platform === "win32").each([
 test("beyond loopback, TLS does not replace a secret", async () => {
   const options = { listen: { host: "0.0.0.0", port: 0 }, tls: { cert: "", key: "", ca: "" }, workersMin: 0 };
   await expect(startClusterExecutor(options)).rejects.toThrow("requires a secret");
+});
+
+/** Sets a home directory that not even root can write. Returns the folder that takes its place. */
+function loseHome(): string {
+  const temporary = scratchFolder();
+  writeFileSync(path.join(temporary, "file"), "");
+  vi.stubEnv("HOME", path.join(temporary, "file", "home"));
+  vi.stubEnv("TMPDIR", temporary);
+  return path.join(temporary, `tutti-secret-${process.getuid?.()}`);
+}
+
+describe.skipIf(process.platform === "win32")("without a home directory that can be written", () => {
+  test("an executor and its worker share a private file in the temporary directory", async () => {
+    const folder = loseHome();
+    await using executor = await startClusterExecutor({ workersMin: 0 });
+    await using _worker = await startWorker({ master: executor.address, slotCount: 1 });
+    expect(await executor.map([2], (x) => x * x)).toEqual([4]);
+    expect(statSync(folder).mode & 0o777).toBe(0o700);
+    expect(linkOptions("driver", {}, {}).secret).toEqual(readFileSync(path.join(folder, "secret")));
+  });
+
+  test("a folder that other users can write is rejected", async () => {
+    const folder = loseHome();
+    mkdirSync(folder);
+    chmodSync(folder, 0o777);
+    await expect(startClusterExecutor({ workersMin: 0 })).rejects.toThrow(`${folder} must be a private directory`);
+  });
+
+  test("a master needs a secret, because its stored jobs outlive temporary files", async () => {
+    loseHome();
+    await expect(startMaster({ coord: "127.0.0.1:1" })).rejects.toThrow(/stored jobs.*pass secret/);
+  });
 });

@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
-import { existsSync, linkSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
-import { homedir } from "node:os";
+import { existsSync, linkSync, lstatSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { homedir, tmpdir } from "node:os";
 import path from "node:path";
 import { messageOf } from "@tutti/stdx";
 import { syncDirectorySync } from "@tutti/stdx/files";
@@ -9,16 +9,32 @@ import { RuntimeError } from "../../runtime-error.ts";
 
 export const secretBytesMin = 32;
 
+/** The codes of errors that mean a missing or read-only home directory, as in many containers. */
+const noHomeCodes: ReadonlySet<unknown> = new Set([
+  "EACCES",
+  "ENOENT",
+  "ENOTDIR",
+  "EPERM",
+  "EROFS",
+  "ERR_SYSTEM_ERROR",
+]);
+
 /** By file. A process keeps its secret if the file is replaced. */
 const known = new Map<string, Uint8Array>();
 
-/** Returns the secret of clusters that name none: `~/.tutti/secret`, which the first process of the user creates. */
-export function userSecret(): Uint8Array {
+/**
+ * Returns the secret of clusters that name none: `~/.tutti/secret`, which the first process of the user creates. Without
+ * a home directory, the file is a temporary one, unless `isForStorage` is set.
+ */
+export function userSecret({ isForStorage = false }: { readonly isForStorage?: boolean } = {}): Uint8Array {
   try {
-    const file = path.join(homedir(), ".tutti", "secret");
-    const secret = known.get(file) ?? readOrCreate(file);
-    known.set(file, secret);
-    return secret;
+    try {
+      return secretIn(path.join(homedir(), ".tutti"));
+    } catch (cause) {
+      if (!noHomeCodes.has((cause as NodeJS.ErrnoException).code)) throw cause;
+      if (!isForStorage) return secretIn(temporaryFolder());
+      throw new Error(`stored jobs need a lasting file in the home directory (${messageOf(cause)})`, { cause });
+    }
   } catch (cause) {
     throw new RuntimeError(
       "invalid-argument",
@@ -26,6 +42,23 @@ export function userSecret(): Uint8Array {
       { cause },
     );
   }
+}
+
+function secretIn(folder: string): Uint8Array {
+  const file = path.join(folder, "secret");
+  const secret = known.get(file) ?? readOrCreate(file);
+  known.set(file, secret);
+  return secret;
+}
+
+/** Another user could create this folder first, and put a known secret into it. On Windows, each user has another parent. */
+function temporaryFolder(): string {
+  const user = process.getuid?.();
+  const folder = path.join(tmpdir(), `tutti-secret-${user ?? "user"}`);
+  mkdirSync(folder, { recursive: true, mode: 0o700 });
+  const stats = lstatSync(folder);
+  if (user === undefined || (stats.isDirectory() && stats.uid === user && (stats.mode & 0o077) === 0)) return folder;
+  throw new Error(`${folder} must be a private directory of this user`);
 }
 
 function readOrCreate(file: string): Uint8Array {
