@@ -1,6 +1,5 @@
 // A detached job stores its functions and its rows. A registration lasts for its process, so this file has its own.
 import { readFileSync } from "node:fs";
-import { collectWarnings } from "@tutti/testkit";
 import { expect, test } from "vitest";
 import { decodeRows, registerClass, reviveClosures } from "../../src/index.ts";
 
@@ -23,9 +22,7 @@ test.each(["rows", "sealed"])("the stored block %s has instances of registered c
   expect(decodeRows(bytesOf(name))).toStrictEqual(instances);
 });
 
-test("a codec with an unknown option causes a warning", async () => {
+test("a codec with an unknown option is rejected", () => {
   const codec = { encode: String, decode: (text: string) => new URL(text), version: 2 };
-  expect(await collectWarnings(async () => registerClass("URL", URL, codec))).toEqual([
-    expect.stringContaining("version"),
-  ]);
+  expect(() => registerClass("URL", URL, codec)).toThrow("has no option version");
 });
