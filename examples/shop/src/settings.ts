@@ -16,6 +16,7 @@ const parsed = z
       .pipe(z.array(z.tuple([z.string(), port, port, port])))
       .default([]),
     SHOP_SECRET: z.string().optional(),
+    SHOP_KAFKA_PASSWORD: z.string().optional(),
     SHOP_DATA: directory.prefault("data"),
     SHOP_LAKE: directory.refine(
       (name) => !name.includes("`"),
