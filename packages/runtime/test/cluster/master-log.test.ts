@@ -111,6 +111,22 @@ describe("the seal of the log", () => {
     expect(await jobsOf(seal)).toMatchObject([{ body: { isHeld: true } }]);
   });
 
+  test("a sealed approval does not start another job that has the same id and no seal", async () => {
+    await addNode(JSON.stringify([{ ...jobRecord("j1"), body }]));
+    await addNode(seal.seal(JSON.stringify([{ kind: "approved", job: "j1" }])));
+    expect(await jobsOf(seal)).toEqual([]);
+  });
+
+  test("a rotation that was killed within its snapshot is repeated without a loss", async () => {
+    const log = await openMasterLog(session, "/log", { lease, seal });
+    await log.append({ kind: "term", master: "one" });
+    await log.append({ ...jobRecord("j1"), body });
+    await addNode(other.seal(JSON.stringify([{ kind: "snapshotBegin", termCount: 1, jobCount: 1 }])));
+    await expect(jobsOf(other)).rejects.toThrow("another secret");
+    expect(await jobsOf(rotating)).toMatchObject([{ job: "j1", body }]);
+    expect(await jobsOf(other)).toMatchObject([{ job: "j1", body }]);
+  });
+
   test("records without a seal do not count in a sealed log", async () => {
     await addNode(JSON.stringify([jobRecord("j1")]));
     await addNode(seal.seal(JSON.stringify([{ kind: "term", master: "one" }])));

@@ -123,3 +123,22 @@ test("a job that waits for a driver can be killed", async () => {
   await askMaster({ ...service.common, timeoutMs: 60_000 }, { kind: "kill", job: "j2" });
   await expect.poll(service.states).toEqual(["succeeded", "canceled"]);
 });
+
+test("a master that has led does not accept a log without a seal, and leaves it to a new master", async () => {
+  const service = await startService();
+  const { stranger } = service;
+  {
+    await using master = await service.master();
+    await expect.poll(() => master.isLeading).toBe(true);
+    // An operator restores the nodes from a backup of an earlier release.
+    const record = { kind: "job", job: "j1", request: "a/1", driver: "d", name: "a", atMs: 0 };
+    const body = { name: "j1.0", bytes: 1, shape: "s" };
+    for (const name of await stranger.children("/tutti/log")) await stranger.delete(`/tutti/log/${name}`);
+    await stranger.create("/tutti/log/r", JSON.stringify([{ ...record, body }]), { mode: "persistentSequential" });
+    for (const name of await stranger.children("/tutti/masters")) await stranger.delete(`/tutti/masters/${name}`);
+    await expect.poll(() => service.lines.join()).toMatch(/cannot lead|was not authenticated/);
+    expect(service.lines.join()).toMatch(/cannot lead.*has no seal.*restart/);
+  }
+  await using _master = await service.master();
+  expect(await service.states()).toEqual(["waiting"]);
+});

@@ -9,7 +9,7 @@ import {
 } from "../../core/master-state.ts";
 import { RuntimeError } from "../../runtime-error.ts";
 import type { StoreSeal } from "./store-seal.ts";
-import { readRecords } from "./stored-records.ts";
+import { ForeignLogError, readRecords } from "./stored-records.ts";
 
 /** Maximum size of a batch of records. Servers accept a megabyte, and a quarter of it is enough. */
 const batchBytesMax = 256 * 1024;
@@ -46,6 +46,8 @@ interface Pending {
 export interface LogOptions {
   readonly lease: Lease;
   readonly seal: StoreSeal;
+  /** True if this master has sealed the log before, so that it must not be in the format of an earlier release. */
+  readonly wasSealed?: boolean;
   /** Called if the records have no seal. */
   readonly onAdopted?: () => void;
   readonly nodesMax?: number;
@@ -55,13 +57,18 @@ export interface LogOptions {
 export async function openMasterLog(
   session: Session,
   path: string,
-  { lease, seal, onAdopted, nodesMax = defaultNodesMax }: LogOptions,
+  { lease, seal, wasSealed = false, onAdopted, nodesMax = defaultNodesMax }: LogOptions,
 ): Promise<MasterLog> {
   const names = (await session.children(path)).toSorted(bySequence);
   const nodes = await Promise.all(
     names.map(async (name) => ({ path: `${path}/${name}`, data: (await session.get(`${path}/${name}`)).data })),
   );
   const { records, isAdopted, needsSnapshot } = readRecords(nodes, seal);
+  if (isAdopted && wasSealed)
+    throw new ForeignLogError(
+      path,
+      "has no seal, although this master has sealed it. If you have restored it from a backup, restart the master. Otherwise a stranger has replaced it: delete its nodes, and require a login",
+    );
   const { state, apply } = createMasterState();
   for (const record of recordsInForce(records)) apply(record);
   const log = new CoordLog({ session, path, lease, seal, state, apply, names, nodesMax });

@@ -16,13 +16,13 @@ export interface StoredRecords {
   readonly needsSnapshot: boolean;
 }
 
-/** The log has a record that no secret of this master opens. */
+const foreignRecord =
+  "was stored under another secret or by a later release, or was changed. Give this master the cluster's secret, or the earlier one as previousSecret (--previous-secret-file). To start without the stored jobs, use another folder";
+
+/** The log has a record that this master cannot authenticate. */
 export class ForeignLogError extends RuntimeError {
-  constructor(path: string) {
-    super(
-      "invalid-argument",
-      `${path} was stored under another secret or by a later release, or was changed. Give this master the cluster's secret, or the earlier one as previousSecret (--previous-secret-file). To start without the stored jobs, use another folder`,
-    );
+  constructor(path: string, problem: string = foreignRecord) {
+    super("invalid-argument", `${path} ${problem}`);
   }
 }
 
@@ -47,9 +47,14 @@ export function readRecords(nodes: readonly LogNode[], seal: StoreSeal): StoredR
     for (const record of records) sealed.push(record);
   }
   if (foreign !== undefined) throw new ForeignLogError(foreign);
-  const wasSealed = sealed.some(({ kind }) => kind === "term" || kind === "snapshotEnd");
+  // A master seals a log by a snapshot. Sealed records other than its incomplete start prove that it has succeeded.
+  const wasSealed =
+    (sealed[0] !== undefined && sealed[0].kind !== "snapshotBegin") ||
+    sealed.some(({ kind }) => kind === "term" || kind === "snapshotEnd");
   const adopted = wasSealed ? [] : nodes.filter(({ data }) => !isSealed(data)).flatMap(heldRecordsOf);
-  return { records: [...adopted, ...sealed], isAdopted: adopted.length > 0, needsSnapshot };
+  const isAdopted = adopted.length > 0;
+  // The two are never mixed, because a sealed record must not apply to a job of an unknown author.
+  return { records: isAdopted ? adopted : sealed, isAdopted, needsSnapshot };
 }
 
 function heldRecordsOf({ path, data }: LogNode): readonly MasterRecord[] {
