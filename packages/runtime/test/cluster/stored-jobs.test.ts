@@ -142,3 +142,15 @@ test("a master that has led does not accept a log without a seal, and leaves it 
   await using _master = await service.master();
   expect(await service.states()).toEqual(["waiting"]);
 });
+
+test("a driver or a command with a login does not lock out the members of a cluster that has none", async () => {
+  const service = await startService();
+  await using master = await service.master();
+  await expect.poll(() => master.isLeading).toBe(true);
+  const coordOptions = { auth: [{ scheme: "digest", credential: "super:long password" }] };
+  await askMaster({ ...service.common, coordOptions, timeoutMs: 60_000 }, { kind: "report" });
+  await using driver = await service.driver({ coordOptions });
+  for (const path of ["/tutti", "/tutti/log", "/tutti/blobs", "/tutti/masters", "/tutti/workers"])
+    expect((await service.stranger.getAcl(path)).acl).toEqual(acls.open);
+  expect(await driver.startDetached(jobOf("payroll"))).toBe("j1");
+});

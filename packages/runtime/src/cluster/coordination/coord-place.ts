@@ -51,8 +51,15 @@ export async function loadCoord(): Promise<Pick<typeof import("@tutti/coord"), "
   }
 }
 
-/** Opens a session and creates the folders. */
-export async function openCoord(options: CoordOptions, signal: AbortSignal): Promise<CoordPlace> {
+/**
+ * Opens a session and creates the folders. Only a master restricts them to its login, because the login of a driver or
+ * a command could lock the members out.
+ */
+export async function openCoord(
+  options: CoordOptions,
+  signal: AbortSignal,
+  { isMaster = false }: { readonly isMaster?: boolean } = {},
+): Promise<CoordPlace> {
   const { hosts, root } = splitConnectString(options.coord);
   const { acls, connect } = await loadCoord();
   const { sessionTimeoutMs = 10_000, coordOptions } = options;
@@ -77,8 +84,9 @@ export async function openCoord(options: CoordOptions, signal: AbortSignal): Pro
     // Other programs may use the parents of the root.
     if (hasLogin === true && coordOptions?.acl === undefined && root.lastIndexOf("/") > 0)
       await session.ensurePath(root.slice(0, root.lastIndexOf("/")), { acl: acls.open, signal });
-    for (const path of Object.values(folders)) await session.ensurePath(path, { signal });
-    if (acl !== undefined) {
+    const aclOfFolders = (isMaster ? acl : coordOptions?.acl) ?? acls.open;
+    for (const path of Object.values(folders)) await session.ensurePath(path, { acl: aclOfFolders, signal });
+    if (isMaster && acl !== undefined) {
       const isRootOwn = (await session.children(root, { signal })).every((name) => Object.hasOwn(folders, name));
       for (const path of [...(isRootOwn ? [root] : []), ...Object.values(folders)]) {
         // An ACL that an operator has set stays.
