@@ -106,10 +106,10 @@ test("a free permit goes to a waiter, although a renewed session has created its
 });
 
 describe("tryAcquire of a reentrant lock", () => {
-  test("shares its lease with nested and concurrent calls", async () => {
+  test("shares its lease with the later calls of its holder", async () => {
     const { session } = await openScriptedWorld();
     const lock = recipes.createReentrantLock(recipes.createLock(session, "/l"));
-    const leases = [...(await Promise.all([lock.tryAcquire(), lock.acquire()])), await lock.tryAcquire()];
+    const leases = [await lock.tryAcquire(), ...(await Promise.all([lock.tryAcquire(), lock.acquire()]))];
     expect(leases.map((lease) => lease?.path)).toEqual(Array(3).fill((await session.ephemerals())[0]));
     for (const lease of leases) await lease?.release();
     expect(await session.ephemerals()).toEqual([]);

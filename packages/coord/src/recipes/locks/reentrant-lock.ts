@@ -1,6 +1,7 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { checkArguments } from "../../call-checks.ts";
 import { CoordError } from "../../coord-error.ts";
+import { acquireUnlessStuck } from "./stuck-wait.ts";
 import { closeMark } from "./earlier-holders.ts";
 import { holdLease } from "./hold-lease.ts";
 import { checkAlive, type Lease } from "./lease.ts";
@@ -16,24 +17,29 @@ interface Holder {
   readonly tryAcquire: (options: CallOptions) => Promise<Lease | undefined>;
 }
 
-/** A call of `hold`. */
+/** The code that holds a lock: the function of a `hold`, or the code that follows an `acquire`. */
 interface Scope {
   readonly lock: Lock;
   readonly holder: Holder;
-  /** False once its function has ended. Work that the function has started can outlast it. */
-  isOpen: boolean;
+  /** Only the calls within an open scope share its lease. Work that a scope has started can outlast it. */
+  state: "waiting" | "open" | "ended";
+  /** The leases of `acquire` that keep it open. undefined: it is a `hold`, which ends with its function. */
+  readonly leases: Set<Lease> | undefined;
 }
 
-/** The calls of `hold` that enclose the running code, the innermost last. */
+/** The scopes that enclose the running code, the innermost last. */
 const scopes = new AsyncLocalStorage<readonly Scope[]>();
 
 /**
  * Makes a lock reentrant. The holder gets another lease of the same node at once, and the node is deleted when the last
  * lease is released.
  *
- * The holder of `hold` is its function, with all that the function calls. So concurrent calls of `hold` exclude each
- * other. The holder of an `acquire` outside of any `hold` is the returned object: until the release, all its users
- * share the lock.
+ * The holder of `hold` is its function, with all that the function calls. The holder of `acquire` is the asynchronous
+ * context of the call, as `AsyncLocalStorage` passes it on. So concurrent requests of a server exclude each other.
+ *
+ * Prefer `hold`, whose extent is exact. A function that calls `acquire` before its first `await` also makes its caller
+ * the holder, with all the work that the caller starts before the release. After an `await` it does not: the caller then
+ * waits for its own lock, and fails with `timeout` after 10 s.
  *
  * ```ts
  * import { connect } from "@tutti/coord";
@@ -60,36 +66,66 @@ export function createReentrantLock(lock: Lock): Lock {
       "invalid-options",
       "the argument of createReentrantLock must be a lock, such as createLock(session, path)",
     );
-  const object = createHolder(lock);
-  /** The leases that `acquire` has given to the object, until their release. */
-  const objectLeases = new Set<Lease>();
-  const openScopes = (): readonly Scope[] => scopes.getStore()?.filter(({ isOpen }) => isOpen) ?? [];
-  const findEnclosing = (): Holder | undefined => openScopes().findLast((scope) => scope.lock === reentrant)?.holder;
-  const remember = (lease: Lease): Lease => {
-    objectLeases.add(lease);
+  /** The leases that `acquire` has returned outside of any `hold`, until their release. */
+  const acquired = new Set<Lease>();
+  const findEnclosing = (): Scope | undefined =>
+    scopes.getStore()?.findLast((scope) => scope.lock === reentrant && scope.state === "open");
+  // A waiting scope of this lock belongs to a concurrent call, which the new scope must never join.
+  const listWith = (added: Scope): readonly Scope[] => [
+    ...(scopes.getStore() ?? []).filter(
+      (scope) => scope.state === "open" || (scope.state === "waiting" && scope.lock !== reentrant),
+    ),
+    added,
+  ];
+  const createOwnHolder = (): Holder =>
+    createHolder({
+      acquire: (limits) => acquireUnlessStuck(lock, limits, acquired),
+      tryAcquire: (limits) => lock.tryAcquire(limits),
+    });
+  const enterScope = (): Scope => {
+    const scope: Scope = { lock: reentrant, holder: createOwnHolder(), state: "waiting", leases: new Set() };
+    scopes.enterWith(listWith(scope));
+    return scope;
+  };
+  const keepOpen = (scope: Scope, leases: Set<Lease>, lease: Lease): Lease => {
+    scope.state = "open";
+    leases.add(lease);
+    acquired.add(lease);
     const release = (options?: CallOptions): Promise<void> => {
-      objectLeases.delete(lease);
+      acquired.delete(lease);
+      if (leases.delete(lease) && leases.size === 0) scope.state = "ended";
       return lease.release(options);
     };
     return { ...lease, release, [Symbol.asyncDispose]: () => release() };
   };
+  const take = async <Found extends Lease | undefined>(
+    attempt: (holder: Holder) => Promise<Found>,
+  ): Promise<Found | Lease> => {
+    const scope = findEnclosing() ?? enterScope();
+    try {
+      const lease = await attempt(scope.holder);
+      return lease === undefined || scope.leases === undefined ? lease : keepOpen(scope, scope.leases, lease);
+    } finally {
+      if (scope.state === "waiting") scope.state = "ended";
+    }
+  };
   const reentrant: Lock = {
     acquire: (options) => {
       const limits = checked("lock.acquire", options);
-      return findEnclosing()?.acquire(limits) ?? object.acquire(limits).then(remember);
+      return take((holder) => holder.acquire(limits));
     },
     tryAcquire: async (options) => {
       const limits = checked("lock.tryAcquire", options);
-      return findEnclosing()?.tryAcquire(limits) ?? object.tryAcquire(limits).then((lease) => lease && remember(lease));
+      return take((holder) => holder.tryAcquire(limits));
     },
     hold: (run, options) => {
-      const holder = findEnclosing() ?? ([...objectLeases].some(checkAlive) ? object : createHolder(lock));
-      const scope: Scope = { lock: reentrant, holder, isOpen: true };
+      const holder = findEnclosing()?.holder ?? createOwnHolder();
+      const scope: Scope = { lock: reentrant, holder, state: "open", leases: undefined };
       const runInScope: typeof run = async (lease) => {
         try {
-          return await scopes.run([...openScopes(), scope], run, lease);
+          return await scopes.run(listWith(scope), run, lease);
         } finally {
-          scope.isOpen = false;
+          scope.state = "ended";
         }
       };
       // `holdLease` rejects other values.
@@ -100,7 +136,7 @@ export function createReentrantLock(lock: Lock): Lock {
   return reentrant;
 }
 
-function createHolder(lock: Lock): Holder {
+function createHolder(lock: Holder): Holder {
   let held: Held | undefined;
   const forget = (current: Held): void => {
     if (held === current) held = undefined;

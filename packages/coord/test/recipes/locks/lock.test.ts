@@ -1,3 +1,4 @@
+import { once } from "node:events";
 import { collectUncaughtErrors } from "@tutti/testkit";
 import { describe, expect, test } from "vitest";
 import { acquireAll, createLock, createReadWriteLock, createReentrantLock } from "../../../src/recipes/index.ts";
@@ -194,7 +195,7 @@ test("a reentrant lock is released with its last lease", async () => {
   const world = await World.open();
   const session = await world.session();
   const lock = createReentrantLock(createLock(session, "/l"));
-  const [outer, inner] = await Promise.all([lock.acquire(), lock.acquire()]);
+  const [outer, inner] = [await lock.acquire(), await lock.acquire()];
   expect(await session.children("/l")).toHaveLength(1);
   await outer.release();
   await outer.release();
@@ -203,10 +204,13 @@ test("a reentrant lock is released with its last lease", async () => {
   expect(await session.children("/l")).toHaveLength(0);
 });
 
-test("tryAcquire of a reentrant lock shares it with a short acquire that began just before", async () => {
+test("tryAcquire of a reentrant lock shares it with a short acquire that its holder began just before", async () => {
   const session = await (await World.open()).session();
   await session.ensurePath("/l");
   const lock = createReentrantLock(createLock(session, "/l"));
+  // The holder has lost its lease, so both of its calls need a new one.
+  const lost = await lock.acquire();
+  await Promise.all([once(lost.signal, "abort"), session.delete(lost.path)]);
   const short = lock.acquire().then((first) => first.release().then(() => first.fencingToken));
   const [token, lease] = await Promise.all([short, lock.tryAcquire()]);
   expect(lease?.fencingToken).toBe(token);

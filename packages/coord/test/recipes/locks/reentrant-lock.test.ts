@@ -1,3 +1,6 @@
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { expect, test } from "vitest";
 import { createLock, createReentrantLock, type Lock } from "../../../src/recipes/index.ts";
 import { codeOf, World } from "../world.ts";
@@ -51,4 +54,65 @@ test("hold joins a lease of acquire until its release", async () => {
   await lease.release();
   const tokens = await Promise.all([1, 2].map(() => lock.hold(async ({ fencingToken }) => fencingToken)));
   expect(new Set(tokens).size).toBe(2);
+});
+
+/** Returns a function that adds 1 to a balance under the lock, with a round trip between the read and the write. */
+function createDeposit(lock: Lock): () => Promise<number> {
+  let balance = 0;
+  return async () => {
+    await using outer = await lock.acquire();
+    const before = balance;
+    await lock.contenders();
+    await using inner = await lock.acquire();
+    expect(inner.fencingToken).toBe(outer.fencingToken);
+    return (balance = before + 1);
+  };
+}
+
+test("concurrent calls of acquire exclude each other, and each caller can acquire the lock again", async () => {
+  const [lock] = (await openLocks("/a")) as [Lock];
+  const deposit = createDeposit(lock);
+  expect(await Promise.all([deposit(), deposit(), deposit()])).toEqual([1, 2, 3]);
+  expect(await lock.contenders()).toEqual([]);
+});
+
+test("a request of a server does not get the lock that another request has acquired", async () => {
+  const [lock] = (await openLocks("/a")) as [Lock];
+  const [acquired, end] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const respond = async (url: string | undefined): Promise<string> => {
+    if (url === "/try") return (await lock.tryAcquire()) === undefined ? "busy" : "shared";
+    if (url === "/hold") return codeOf(lock.hold(async () => undefined, { timeoutMs: 1 }));
+    if (url === "/acquire") return codeOf(lock.acquire({ timeoutMs: 1 }));
+    await using _lease = await lock.acquire();
+    acquired.resolve();
+    await end.promise;
+    return "done";
+  };
+  await using server = createServer(({ url }, response) => void respond(url).then((body) => response.end(body)));
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const get = async (path: string): Promise<string> =>
+    (await fetch(`http://127.0.0.1:${(server.address() as AddressInfo).port}${path}`)).text();
+  const first = get("/first");
+  await acquired.promise;
+  const others = [await get("/try"), await get("/hold"), await get("/acquire")];
+  end.resolve();
+  expect([await first, ...others]).toEqual(["done", "busy", "timeout", "timeout"]);
+});
+
+test("a caller that has found the lock busy does not join the holder that began just before it", async () => {
+  const [lock] = (await openLocks("/a")) as [Lock];
+  const first = lock.acquire();
+  const tryTwice = async (): Promise<unknown> => {
+    await (await lock.tryAcquire())?.release();
+    await first;
+    return lock.tryAcquire();
+  };
+  expect(await tryTwice()).toBeUndefined();
+});
+
+test("a caller that acquires two locks at once holds both", async () => {
+  const locks = await openLocks("/a", "/b");
+  const outer = await Promise.all(locks.map((lock) => lock.acquire()));
+  const inner = await Promise.all(locks.map((lock) => lock.tryAcquire()));
+  expect(inner.map((lease) => lease?.path)).toEqual(outer.map(({ path }) => path));
 });
