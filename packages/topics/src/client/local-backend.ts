@@ -79,6 +79,8 @@ export function localBackend(
     openFeed: (topic) => localFeed(broker, topic),
     openGroup: (group) => localGroup(broker, group),
     openProducer: (transactionalId, timeoutMs) => localProducer(broker, { transactionalId, timeoutMs }),
+    // The close waits for handlers and changes of topics, which may wait for a file descriptor.
+    beginClose: () => broker.table.space?.stopWaiting(),
     close,
   };
 }
@@ -88,7 +90,8 @@ async function inSteps<T>({ isClosed }: Broker, change: () => Promise<T>): Promi
   try {
     return await change();
   } catch (thrown) {
-    throw withMaybeApplied(thrown, !isClosed && !isRejection(thrown));
+    const error = TopicsError.from(thrown, "storage-failed");
+    throw withMaybeApplied(error, !isClosed && !isRejection(error));
   }
 }
 

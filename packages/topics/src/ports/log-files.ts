@@ -30,7 +30,7 @@ export interface StoreSpace {
   checkReserve(byteCount: number): void;
   /** Returns why records are rejected; undefined if they are not. */
   findProblem(): string | undefined;
-  /** Makes writes fail that wait for space. */
+  /** Makes writes fail that wait for space or for a file descriptor. */
   stopWaiting(): void;
 }
 

@@ -38,6 +38,26 @@ await topics.close();`);
   expect(output).toBe(String(count));
 });
 
+test.each([
+  ["a new topic", 'topics.openTopic("b")'],
+  [
+    "a handler",
+    'new Promise((_, reject) => topic.consume({ group: "g", from: "start" }, () => topics.openTopic("b").catch(reject)))',
+  ],
+])("close ends the wait of %s for a file descriptor", async (_, call) => {
+  const output = await runLimited(`import { openTopics } from ${sourceOf("index.ts")};
+const topics = await openTopics({ directory: process.argv[1], logger });
+const topic = await topics.openTopic("a", { settings: { "segment.bytes": 1048576 } });
+await topic.send({ value: "x" });
+const free = exhaust();
+const waiting = ${call}.catch((error) => error);
+await shortage.promise;
+await topics.close();
+free();
+console.log((await waiting)?.code);`);
+  expect(output).toBe("storage-failed");
+});
+
 test.runIf(process.platform === "linux")("a server accepts only connections that leave it descriptors", async () => {
   const output = await runLimited(`import { spawn } from "node:child_process";
 import { startKafkaServer } from ${sourceOf("server/index.ts")};
