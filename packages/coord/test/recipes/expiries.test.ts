@@ -33,7 +33,11 @@ const readers: Readonly<Record<string, (session: Session) => Promise<Reader>>> =
   "a cache": async (session) => {
     const cache = recipes.createCache(session, "/r");
     await cache.ready;
-    return { stopped: cache.stopped, reads: [() => cache.get("/r"), () => cache.nodes] };
+    const { nodes, stopped } = cache;
+    return {
+      stopped,
+      reads: [() => cache.get("/r"), () => cache.nodes, () => nodes.get("/r"), () => nodes.size, () => [...nodes]],
+    };
   },
   "a setting": async (session) => {
     const settings = await recipes.openSettings(session, "/r", { color: { codec: text, default: "red" } });

@@ -68,6 +68,7 @@ export interface NodeCache extends AsyncDisposable {
 const depths = { node: 0, children: 1, tree: Number.POSITIVE_INFINITY } as const;
 /** Maximum number of reads in flight. */
 const readsMax = 200;
+const mapReads = ["get", "has", "size", "keys", "values", "entries", "forEach", Symbol.iterator] as const;
 
 class WatchedCache implements NodeCache {
   readonly events: EventEmitter<CacheEvents> = guardListeners(new EventEmitter<CacheEvents>(), eventNames);
@@ -102,7 +103,7 @@ class WatchedCache implements NodeCache {
     this.ready.catch(() => undefined);
     this.stopped = this.#follow(() => settle?.resolve())
       .catch((thrown: unknown) => this.#fail(thrown))
-      .then(() => this.#end.record(this.#failure));
+      .then(() => this.#recordEnd());
     warnWhenStopped(session, `the cache of ${root}`, this);
     void this.stopped.then((error) => {
       settle?.reject(error ?? new CoordError("closed", `cache ${root}: closed before it was ready`, { path: root }));
@@ -125,6 +126,14 @@ class WatchedCache implements NodeCache {
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
+  }
+
+  #recordEnd(): CoordError | undefined {
+    this.#end.record(this.#failure);
+    // The program may have kept the map.
+    if (this.#end.hasFailed)
+      for (const read of mapReads) Object.defineProperty(this.#nodes, read, { get: () => this.#end.check() });
+    return this.#failure;
   }
 
   #fail(thrown: unknown): void {
