@@ -23,8 +23,8 @@ const noHomeCodes: ReadonlySet<unknown> = new Set([
 const known = new Map<string, Uint8Array>();
 
 /**
- * Returns the secret of clusters that name none: `~/.tutti/secret`, which the first process of the user creates. Without
- * a home directory, the file is a temporary one, unless `isForStorage` is set.
+ * Returns the secret of clusters that name none: `~/.tutti/secret`, which the first process of the user creates.
+ * Without a home directory, the file is a temporary one, unless `isForStorage` is set.
  */
 export function userSecret({ isForStorage = false }: { readonly isForStorage?: boolean } = {}): Uint8Array {
   try {
@@ -51,7 +51,10 @@ function secretIn(folder: string): Uint8Array {
   return secret;
 }
 
-/** Another user could create this folder first, and put a known secret into it. On Windows, each user has another parent. */
+/**
+ * Returns a private folder. Another user could create it first, and put a known secret into it. On Windows, each user
+ * has another temporary directory.
+ */
 function temporaryFolder(): string {
   const user = process.getuid?.();
   const folder = path.join(tmpdir(), `tutti-secret-${user ?? "user"}`);
