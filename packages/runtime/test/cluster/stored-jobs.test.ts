@@ -154,3 +154,25 @@ test("a driver or a command with a login does not lock out the members of a clus
     expect((await service.stranger.getAcl(path)).acl).toEqual(acls.open);
   expect(await driver.startDetached(jobOf("payroll"))).toBe("j1");
 });
+
+test("white space around a secret counts neither for links nor for stored jobs", async () => {
+  const service = await startService();
+  const [text, nextText] = ["a".repeat(32), "b".repeat(32)];
+  {
+    await using _master = await service.master({ secret: Buffer.from(`${text}\n`) });
+    await using driver = await service.driver({ secret: Buffer.from(text), masterWaitMs: 3_000 });
+    await driver.startDetached(jobOf("payroll"));
+  }
+  const rotation = { secret: Buffer.from(nextText), previousSecret: Buffer.from(` ${text}\r\n`) };
+  await using _master = await service.master(rotation);
+  await using _worker = await startWorker({ ...service.common, secret: Buffer.from(`${nextText}\n`), slotCount: 1 });
+  await using driver = await service.driver({ secret: Buffer.from(`\uFEFF${nextText}\r\n`) });
+  expect((await driver.attach("j1")).partitions).toEqual([["salary of ada"]]);
+});
+
+test("white space does not make a secret long enough, but every byte of a binary secret counts", async () => {
+  const service = await startService();
+  await expect(service.master({ secret: Buffer.from(`${"a".repeat(31)}\n`) })).rejects.toThrow(/got 31 without/);
+  await using master = await service.master({ secret: Buffer.alloc(32, 0xff).fill("\n", 31) });
+  await expect.poll(() => master.isLeading).toBe(true);
+});

@@ -1,3 +1,4 @@
+import { isUtf8 } from "node:buffer";
 import { readFileSync, statSync } from "node:fs";
 import { createRequire } from "node:module";
 import { messageOf } from "../is-error.ts";
@@ -59,9 +60,14 @@ export function shutdownSignal(): AbortSignal {
   return controller.signal;
 }
 
+/** Removes the white space around a secret that is text. In a binary secret, every byte counts. */
+export function trimSecret(secret: Uint8Array): Uint8Array {
+  return isUtf8(secret) ? Buffer.from(Buffer.from(secret).toString().trim()) : secret;
+}
+
 /** Reads a secret as UTF-8 without surrounding white space, as `tutti-coord` and `tutti-topics` do. */
 export function readTextSecret(file: string): Uint8Array {
-  return Buffer.from(readFileSync(file, "utf8").trim());
+  return trimSecret(Buffer.from(readFileSync(file, "utf8")));
 }
 
 /**

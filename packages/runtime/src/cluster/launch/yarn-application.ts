@@ -31,8 +31,7 @@ export function startScript(
   return `set -e
 mkdir program work
 tar -xzf ${stagedFiles.archive} -C program
-export TUTTI_SECRET="$(cat ${stagedFiles.secret}; echo .)" TMPDIR="$PWD/work" PATH="$PWD/program:$PWD/program/node_modules/.bin:$PATH"
-TUTTI_SECRET="\${TUTTI_SECRET%.}"
+export TUTTI_SECRET="$(cat ${stagedFiles.secret})" TMPDIR="$PWD/work" PATH="$PWD/program:$PWD/program/node_modules/.bin:$PATH"
 export TUTTI_TLS="$(cat ${stagedFiles.tls})" ${variables.join(" ")}
 cd program
 for attempt in 1 2 3 4; do

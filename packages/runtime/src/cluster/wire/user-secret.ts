@@ -4,10 +4,10 @@ import { homedir, tmpdir } from "node:os";
 import path from "node:path";
 import { messageOf } from "@tutti/stdx";
 import { syncDirectorySync } from "@tutti/stdx/files";
-import { readPrivateSecret } from "@tutti/stdx/server";
+import { readPrivateSecret, trimSecret } from "@tutti/stdx/server";
 import { RuntimeError } from "../../runtime-error.ts";
 
-export const secretBytesMin = 32;
+const secretBytesMin = 32;
 
 /** The codes of errors that mean a missing or read-only home directory, as in many containers. */
 const noHomeCodes: ReadonlySet<unknown> = new Set([
@@ -21,6 +21,20 @@ const noHomeCodes: ReadonlySet<unknown> = new Set([
 
 /** By file. A process keeps its secret if the file is replaced. */
 const known = new Map<string, Uint8Array>();
+
+/**
+ * Returns the bytes of a secret that count, and throws if they are too few. Every secret passes here before a key is
+ * derived from it. `name`: its option or file.
+ */
+export function resolveSecret(name: string, given: Uint8Array): Uint8Array {
+  const secret = trimSecret(Buffer.from(given));
+  if (secret.length >= secretBytesMin) return secret;
+  const note = secret.length < given.length ? " without the white space around it" : "";
+  throw new RuntimeError(
+    "invalid-argument",
+    `${name} must be at least ${secretBytesMin} bytes, got ${secret.length}${note}`,
+  );
+}
 
 /**
  * Returns the secret of clusters that name none: `~/.tutti/secret`, which the first process of the user creates.
@@ -68,9 +82,7 @@ function readOrCreate(file: string): Uint8Array {
   if (!existsSync(file)) create(file);
   const secret = readPrivateSecret(file);
   if (secret === undefined) throw new Error(`other users can access ${file}, which must have mode 600`);
-  if (secret.length < secretBytesMin)
-    throw new Error(`${file} must have at least ${secretBytesMin} bytes, got ${secret.length}`);
-  return secret;
+  return resolveSecret(file, secret);
 }
 
 /** Processes may start at the same time. The link gives all of them one complete file. */
