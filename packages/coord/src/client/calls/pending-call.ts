@@ -7,6 +7,7 @@ import type { Request } from "../../protocol/requests.ts";
 import { decodeResponseBody, type ResponseBodies } from "../../protocol/responses.ts";
 import { checkedTimeoutMs } from "./call-limits.ts";
 import type { ClientClock } from "./client-clock.ts";
+import { enclosingLeases, type HeldLease } from "./holder-tasks.ts";
 import { methodOf } from "../session/refusal.ts";
 import type { CallOptions } from "../session/session.ts";
 
@@ -78,6 +79,8 @@ export class PendingCall {
   readonly request: Request;
   readonly isRead: boolean;
   readonly isBackground: boolean;
+  /** The leases whose tasks have issued this write. undefined: it is a read or a background call. */
+  readonly leases: readonly HeldLease[] | undefined;
   readonly #options: WireCallOptions;
   readonly #context: CallContext;
   #release: (() => void) | undefined;
@@ -93,6 +96,7 @@ export class PendingCall {
     this.request = request;
     this.isRead = isRead(request);
     this.isBackground = context.isBackground;
+    this.leases = this.isRead || this.isBackground ? undefined : enclosingLeases();
     this.#options = options;
     this.#context = context;
     if (options.signal !== undefined || options.timeoutMs !== undefined) this.#armLimits(options);

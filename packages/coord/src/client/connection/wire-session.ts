@@ -9,7 +9,8 @@
 // 2. The client dials the next server, and sends the session's id, its password and the last zxid that it has seen.
 // 3. When a server has accepted the session, `#resume` authenticates. `#sendAll` then sets the watches again, sends the
 //    waiting calls, and lets each loop over a persistent watch report a `resync`.
-// If the session has expired instead, the waiting calls fail. If it renews itself, they wait for a new session.
+// If the session has expired instead, the waiting calls fail. If it renews itself, they wait for a new session,
+// except for the writes of tasks whose leases the expiry has ended (`holder-tasks.ts`).
 //
 // Invariants:
 // - A server responds in the order of the requests, so each response belongs to the first call in `#sent`. An aborted
@@ -37,6 +38,7 @@ import { type AuthRequest, encodeRequest, type Request } from "../../protocol/re
 import { decodeReplyHeader, decodeWatcherEvent } from "../../protocol/responses.ts";
 import { isInBackground, withBackground } from "../calls/background.ts";
 import { CallQueue } from "../calls/call-queue.ts";
+import { outsideHolderTasks } from "../calls/holder-tasks.ts";
 import { FrameChannel } from "./frame-channel.ts";
 import { withoutChroot } from "../session/client-path.ts";
 import type { ResolvedConnectOptions } from "./connect-options.ts";
@@ -214,6 +216,7 @@ export class WireSession {
     if (call.isSettled) return;
     const rejection = this.#rejection();
     if (rejection !== undefined) return call.fail(...rejection);
+    if (this.#failIfLeaseExpired(call)) return;
     const { callsMax } = this.options;
     if (!call.isBackground && this.#unsent.foregroundCount + this.#sent.foregroundCount >= callsMax)
       return call.fail("overloaded", `too many pending calls (callsMax is ${callsMax})`);
@@ -221,6 +224,16 @@ export class WireSession {
     if (this.#isReady) return this.#sendWaiting();
     this.#resumeIfUsed();
     this.#limitRenewal();
+  }
+
+  /** Fails a write whose task holds a lease of an earlier session. Returns true if it has done so. */
+  #failIfLeaseExpired(call: PendingCall): boolean {
+    if (call.leases === undefined || call.leases.length === 0) return false;
+    const lost = call.leases.find(({ events, owner }) => events === this.events && owner !== this.sessionId);
+    if (lost === undefined) return false;
+    const problem = `the session has expired, so this task has lost its lease ${lost.path}`;
+    call.fail("lease-lost", `${problem}; end the task, and acquire the lease again`);
+    return true;
   }
 
   /** Only with `renew: true` do the program's calls wait for a new session without a limit. */
@@ -418,7 +431,7 @@ export class WireSession {
     this.#emittedState = to;
     const reason = this.#report.changed(to, this.timeoutMs);
     // Listeners run later, so that their exceptions cannot interrupt the session.
-    inMicrotask(() => this.events.emit("state", { from, to, reason }));
+    outsideHolderTasks(() => inMicrotask(() => this.events.emit("state", { from, to, reason })));
     // Leases end in those listeners, before the host frees their locks.
     if (isFinal(this.state)) this.#leaving ??= Promise.resolve().then(() => this.directory?.leave());
   }
@@ -573,7 +586,7 @@ export class WireSession {
     if (taken === undefined) return;
     // Callbacks run separately, so that an exception in one does not affect the others.
     const event = { type: taken.event.type, path: withoutChroot(this.chroot, path) ?? path };
-    for (const callback of taken.callbacks) inMicrotask(() => callback(event));
+    for (const callback of taken.callbacks) outsideHolderTasks(() => inMicrotask(() => callback(event)));
   }
 
   /**
@@ -596,7 +609,7 @@ export class WireSession {
     const unsent = this.#unsent.takeAll();
     for (const call of [...retried, ...unsent]) {
       if (rejection !== undefined) call.fail(...rejection);
-      else if (!call.isSettled) this.#unsent.push(call);
+      else if (!call.isSettled && !this.#failIfLeaseExpired(call)) this.#unsent.push(call);
     }
   }
 
@@ -634,7 +647,7 @@ export class WireSession {
       this.#sendControl(xids.setWatches, isOld ? { type: "setWatches", ...rest } : { type: "setWatches2", ...replay });
     }
     this.#sendWaiting();
-    for (const listener of this.resumed) listener();
+    for (const listener of this.resumed) outsideHolderTasks(listener);
   }
 
   #sendAuth(auth: AuthRequest): void {

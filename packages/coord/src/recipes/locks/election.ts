@@ -8,7 +8,7 @@ import { CoordError } from "../../coord-error.ts";
 import { isFinal } from "../../core/client/session-state.ts";
 import { contend, type Contention, participantsOf, readParticipants } from "./contention.ts";
 import { keepMark } from "./earlier-holders.ts";
-import { checkAlive, type Lease } from "./lease.ts";
+import { checkAlive, type Lease, runUnderLease } from "./lease.ts";
 import { keepUntilRelease } from "./lost-leases.ts";
 import { checkSession, hasCode } from "../shared/recipe-options.ts";
 import { pause } from "../shared/steps.ts";
@@ -219,7 +219,7 @@ async function lead(
     const startedMs = performance.now();
     let hasFailed = false;
     try {
-      await task({ ...lease, signal: linked.signal });
+      await runUnderLease(lease, () => task({ ...lease, signal: linked.signal }));
     } catch (thrown) {
       hasFailed = !linked.signal.aborted;
       if (hasFailed && onError === undefined) throw thrown;

@@ -4,7 +4,7 @@ import { asMaybeApplied } from "../../client/calls/call-writes.ts";
 import type { CallOptions } from "../../client/session/session.ts";
 import { CoordError } from "../../coord-error.ts";
 import { keepMark } from "./earlier-holders.ts";
-import { hasLasted, type Lease } from "./lease.ts";
+import { hasLasted, type Lease, runUnderLease } from "./lease.ts";
 
 /** Options of `hold`. `timeoutMs` and `signal` limit the wait for the lock. */
 export interface HoldOptions extends CallOptions {
@@ -31,7 +31,7 @@ export async function holdLease<T>(
   const linked = passSignal ? linkSignals([lease.signal, limits.signal]) : undefined;
   let result: T;
   try {
-    result = await run(linked === undefined ? lease : { ...lease, signal: linked.signal });
+    result = await runUnderLease(lease, () => run(linked === undefined ? lease : { ...lease, signal: linked.signal }));
   } finally {
     linked?.[Symbol.dispose]();
     // The function has run, so it may have stored something.

@@ -25,6 +25,7 @@ import { isProven } from "../shared/session-proof.ts";
 import { deleteOwnNode, retry, whileSessionLasts } from "../shared/steps.ts";
 import { checked } from "../../client/session/call-options.ts";
 import { inBackground } from "../../client/calls/background.ts";
+import { type HeldLease, runHolderTask } from "../../client/calls/holder-tasks.ts";
 import { addStateListener, removeStateListener } from "../../client/session/state-listeners.ts";
 
 /**
@@ -79,6 +80,16 @@ interface LeaseInternals {
 
 /** The key is the signal, because copies of a lease share it. */
 const internals = new WeakMap<AbortSignal, LeaseInternals>();
+
+/** The key is `check`, because a tick and a copy with a linked signal share it, too. */
+const heldLeases = new WeakMap<Lease["check"], HeldLease>();
+
+/** Runs a function whose writes reject once the session of the lease has expired. See `holder-tasks.ts`. */
+export function runUnderLease<T>({ check }: Pick<Lease, "check">, run: () => T | Promise<T>): T | Promise<T> {
+  const held = heldLeases.get(check);
+  // A program's own `Lock` may return leases of its own.
+  return held === undefined ? run() : runHolderTask(held, run);
+}
 
 /** True if the lease is alive at this moment. Otherwise its signal is aborted, even if the session's timer is late. */
 export function checkAlive({ signal }: Lease): boolean {
@@ -203,11 +214,13 @@ export function createLease(session: Session, { path, czxid, owner }: LeaseNode)
   const release = (options: CallOptions = {}): Promise<void> => {
     return waitWithin((releasing ??= end()), checked("lease.release", options), `release ${path}`);
   };
+  const check = { path };
+  heldLeases.set(check, { path, events: session.events, owner });
   return {
     path,
     fencingToken: czxid,
     signal: controller.signal,
-    check: { path },
+    check,
     release,
     [Symbol.asyncDispose]: () => release(),
   };

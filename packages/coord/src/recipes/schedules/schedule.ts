@@ -1,6 +1,7 @@
 import { kinds, runGuarded, showValue, type OptionNames } from "@tutti/stdx";
 import { checkArguments, checkOptions } from "../../call-checks.ts";
 import { inBackground } from "../../client/calls/background.ts";
+import { outsideHolderTasks } from "../../client/calls/holder-tasks.ts";
 import { checked } from "../../client/session/call-options.ts";
 import { ignore } from "../../client/calls/composite-calls.ts";
 import { warnOfSession } from "../../client/session/session-warnings.ts";
@@ -10,7 +11,7 @@ import type { Transaction } from "../../client/session/transaction.ts";
 import { CoordError } from "../../coord-error.ts";
 import { childPath, parentOf } from "../../core/tree/zookeeper-path.ts";
 import { createElection } from "../locks/election.ts";
-import type { Lease } from "../locks/lease.ts";
+import { type Lease, runUnderLease } from "../locks/lease.ts";
 import { checkSession, hasCode, waitWithin } from "../shared/recipe-options.ts";
 import { createTicks, type NextTick, type Ticks } from "./schedule-ticks.ts";
 import { pause, retry, whileSessionLasts } from "../shared/steps.ts";
@@ -270,14 +271,15 @@ async function commitInSession(
 /** Runs the task. Returns false if its signal aborted before its end. */
 async function runTick({ session, node, options: { run, onError } }: Term, tick: Tick): Promise<boolean> {
   try {
-    await run(tick);
+    // Each run is a task of its own. It is no part of the term, or of a task that has started the schedule.
+    await outsideHolderTasks(() => runUnderLease(tick, () => run(tick)));
   } catch (thrown) {
     if (tick.signal.aborted) return false;
     if (onError === undefined)
       warnOfSession(session, "TUTTI_OPERATION", `the task of ${parentOf(node)} failed: ${String(thrown)}`, {
         repeats: true,
       });
-    else runGuarded(() => onError(thrown, tick));
+    else outsideHolderTasks(() => runGuarded(() => onError(thrown, tick)));
   }
   return !tick.signal.aborted;
 }
