@@ -52,7 +52,8 @@ function isCause(err: number): boolean {
  * and Stat for a create, the Stat for a set, undefined for a delete or a check.
  *
  * A transaction is immutable: each method returns a new transaction. Chain the calls, or assign their results.
- * Several transactions may share a start if you commit them in the order in which you built them.
+ * Several transactions may share a start that has an operation, such as a guard. Commit them in the order in which you
+ * built them.
  *
  * ```ts
  * import { connect, type Transaction } from "@tutti/coord";
@@ -181,8 +182,11 @@ export class Transaction<Results extends readonly unknown[] = readonly []> {
       throw thrown;
     }
     const next = new Transaction<Next>(this.#context, last);
+    const addedKind = last?.op.type === "check" ? "condition" : "action";
+    // An empty transaction has nothing to share, so a second call on it is a mistake while the first is not committed.
+    const kind = this.#last === undefined ? "exclusive" : addedKind;
     // A `guard` without checks adds nothing that could be dropped.
-    next.#usage = last === this.#last ? this.#usage : this.#usage.continueWith(method);
+    next.#usage = last === this.#last ? this.#usage : this.#usage.continueWith(method, kind);
     return next;
   }
 }

@@ -57,3 +57,24 @@ test("any mix of statements and assignments commits all its steps, or none", asy
     expect(outcome).toEqual(isAssigned.every(Boolean) ? ["ok", isAssigned.length] : ["invalid-options", 0]);
   }
 });
+
+test.each(Object.entries(statements))("%s on an empty start makes an earlier chain fail", async (name, run) => {
+  const session = await (await World.open()).session();
+  const start = session.transaction();
+  const write = start.create("/a");
+  run(start);
+  await expect(write.commit()).rejects.toThrow(new RegExp(`invalid-options.*a call of ${name},`));
+  expect(await session.children("/")).toEqual([]);
+});
+
+test("conditions on a shared start make an earlier chain fail, unless a write continues them", async () => {
+  const session = await (await World.open()).session();
+  const start = session.transaction().check("/");
+  const write = start.create("/a");
+  const guarded = start.guard({ path: "/" }).check("/");
+  await expect(write.commit()).rejects.toThrow(/invalid-options.*a call of guard,/);
+  const second = guarded.create("/a/b");
+  await Promise.all([write.commit(), second.commit()]);
+  start.check("/missing");
+  await expect(write.commit()).rejects.toThrow(/invalid-options.*a call of check,/);
+});
