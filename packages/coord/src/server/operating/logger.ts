@@ -1,6 +1,8 @@
 import type { Replica } from "@tutti/consensus";
 import type { EventSource } from "../../client/session/session.ts";
 import type { Logger } from "../../ports/logger.ts";
+import type { ResolvedOptions } from "../shared/server-options.ts";
+import { createRefusalLog } from "./refusal-log.ts";
 import type { CoordServerEvents } from "./server-events.ts";
 
 function hex(id: bigint): string {
@@ -8,13 +10,13 @@ function hex(id: bigint): string {
 }
 
 /** Logs the events of a server as text. */
-export function logEvents(events: EventSource<CoordServerEvents>, logger: Logger): void {
+export function logEvents(events: EventSource<CoordServerEvents>, logger: Logger, options: ResolvedOptions): void {
   events.on("mode", ({ mode }) => logger.info(`mode ${mode}`));
   events.on("connectionOpened", ({ remote }) => logger.debug(`${remote}: connected`));
   events.on("connectionClosed", ({ remote, sessionId }) => {
     logger.debug(`${remote}: closed${sessionId === 0n ? "" : `, session ${hex(sessionId)}`}`);
   });
-  events.on("connectionRefused", ({ remote, reason }) => logger.warn(`${remote}: refused, ${reason}`));
+  events.on("connectionRefused", createRefusalLog(options, logger));
   events.on("sessionAttached", ({ remote, sessionId, timeoutMs }) => {
     logger.info(`${remote}: session ${hex(sessionId)}, timeout ${timeoutMs} ms`);
   });

@@ -3,9 +3,9 @@ import { EventEmitter } from "eventemitter3";
 import { inMicrotask } from "../../client/calls/real-timers.ts";
 import { invalidOptions } from "../../coord-error.ts";
 import type { ServerEvents, EmitEvent } from "../../ports/server-event.ts";
-import type { Logger } from "../../ports/logger.ts";
 import { logEvents } from "./logger.ts";
 import type { ServerMode } from "../shared/server-mode.ts";
+import type { ResolvedOptions } from "../shared/server-options.ts";
 
 /** Events of a running server. */
 export interface CoordServerEvents extends ServerEvents {
@@ -29,9 +29,9 @@ const serverEventNames: EventNames<CoordServerEvents> = {
   },
 };
 
-export function createServerEvents(logger: Logger | undefined): EventEmitter<CoordServerEvents> {
+export function createServerEvents(options: ResolvedOptions): EventEmitter<CoordServerEvents> {
   const events = guardListeners(new EventEmitter<CoordServerEvents>(), serverEventNames);
-  if (logger !== undefined) logEvents(events, guardLogger(logger));
+  if (options.logger !== undefined) logEvents(events, guardLogger(options.logger), options);
   return events;
 }
 

@@ -24,7 +24,7 @@ function withPortsOf(server: CoordServer, options: ResolvedOptions): ResolvedOpt
 
 /** Starts a server with a log. After a full disk it starts again, with the same ports, certificates and listeners. */
 export async function startDurableNode(options: ResolvedOptions, join: Join): Promise<CoordServer> {
-  const events = createServerEvents(options.logger);
+  const events = createServerEvents(options);
   const first = await join((membership) => startNode(options, membership, events));
   const again = withPortsOf(first, options);
   const serving = Promise.withResolvers<void>();

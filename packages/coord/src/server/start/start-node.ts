@@ -77,7 +77,7 @@ export interface CoordServer extends AsyncDisposable, Dialable {
 export async function startNode(
   options: ResolvedOptions,
   membership: Membership | undefined,
-  events: EventEmitter<CoordServerEvents> = createServerEvents(options.logger),
+  events: EventEmitter<CoordServerEvents> = createServerEvents(options),
 ): Promise<CoordServer> {
   const startedMs = processClock.monotonicMs();
   const logger = options.logger === undefined ? undefined : guardLogger(options.logger);

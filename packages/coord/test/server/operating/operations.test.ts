@@ -1,5 +1,5 @@
 import { connect as dial } from "node:net";
-import { afterEach, describe, expect, test } from "vitest";
+import { afterEach, describe, expect, test, vi } from "vitest";
 import { acls, connect, type Session } from "../../../src/index.ts";
 import {
   type AuditEntry,
@@ -142,7 +142,7 @@ describe("a server reports", () => {
     await server.close();
     expect(lines[0]).toBe(`info serving clients on ${server.connectString}`);
     expect(lines.some((line) => /^info 127\.0\.0\.1:\d+: session 0x[\da-f]+, timeout \d+ ms$/.test(line))).toBe(true);
-    expect(lines.some((line) => /^warn 127\.0\.0\.1:\d+: refused, too-many$/.test(line))).toBe(true);
+    expect(lines.some((line) => /^warn 127\.0\.0\.1:\d+: refused, too-many: .*connectionsMax/.test(line))).toBe(true);
     expect(lines.at(-1)).toBe("info stopped");
   });
 
@@ -183,6 +183,25 @@ describe("limits", () => {
     const small = await start({ connectionsMax: 1 });
     await open(small);
     expect(await codeOf(open(small))).toBe("timeout");
+  });
+
+  test("a warning names the limit and its remedy, at most once a minute", async () => {
+    const warnings: string[] = [];
+    const ignore = (): void => undefined;
+    const logger = { debug: ignore, info: ignore, error: ignore, warn: (line: string) => void warnings.push(line) };
+    const server = await start({ connectionsMax: 1, logger });
+    await open(server);
+    const knock = async (): Promise<void> => {
+      const refused = new Promise((resolve) => server.events.once("connectionRefused", resolve));
+      dial(server.address).on("error", ignore).end("no command");
+      await refused;
+    };
+    for (let count = 0; count < 3; count += 1) await knock();
+    expect(warnings).toEqual([expect.stringMatching(/limit of 1 connections; raise connectionsMax/)]);
+    const clock = vi.spyOn(performance, "now").mockReturnValue(performance.now() + 60_000);
+    closers.push(() => clock.mockRestore());
+    await knock();
+    expect(warnings.slice(1)).toEqual([expect.stringContaining("2 more since the last warning")]);
   });
 
   test("the limit for requests in flight slows down all clients and loses nothing", async () => {
