@@ -108,7 +108,7 @@ test("of the jobs of release 0.1.10, the result opens, and the unfinished one wa
     expect((await driver.attach("j1")).partitions).toEqual([["j1"]]);
     expect(await service.states()).toEqual(["succeeded", "waiting"]);
     void driver.attach("j2").catch(() => undefined);
-    await expect.poll(service.states).toEqual(["succeeded", "running"]);
+    await expect.poll(() => service.lines.join()).toContain("job j2 waits for a worker");
   }
   await using _master = await service.master();
   await using _worker = await startWorker({ ...service.common, slotCount: 1 });
@@ -175,4 +175,24 @@ test("white space does not make a secret long enough, but every byte of a binary
   await expect(service.master({ secret: Buffer.from(`${"a".repeat(31)}\n`) })).rejects.toThrow(/got 31 without/);
   await using master = await service.master({ secret: Buffer.alloc(32, 0xff).fill("\n", 31) });
   await expect.poll(() => master.isLeading).toBe(true);
+});
+
+test("a job from the log waits for the first worker, however small workerWaitMs is", async () => {
+  const service = await startService("sealed-jobs.json");
+  await using _master = await service.master({ workerWaitMs: 1 });
+  await expect.poll(() => service.lines.join()).toContain("job j2 waits for a worker");
+  expect(await service.states()).toEqual(["succeeded", "waiting"]);
+  await using _worker = await startWorker({ ...service.common, slotCount: 1 });
+  await expect.poll(service.states).toEqual(["succeeded", "succeeded"]);
+});
+
+test("a job that waits for the first worker outlives its master, and can be killed", async () => {
+  const service = await startService("sealed-jobs.json");
+  for (const isKilled of [false, true]) {
+    service.lines.length = 0;
+    await using _master = await service.master({ workerWaitMs: 1 });
+    await expect.poll(() => service.lines.join()).toContain("job j2 waits for a worker");
+    if (isKilled) await askMaster({ ...service.common, timeoutMs: 60_000 }, { kind: "kill", job: "j2" });
+    await expect.poll(service.states).toEqual(["succeeded", isKilled ? "canceled" : "waiting"]);
+  }
 });

@@ -40,6 +40,8 @@ export interface DetachedParts extends LoggedRunParts, DetachedOptions {
   readonly progress: JobProgress;
   /** Resolves when the workers have reported their outputs. */
   readonly recovered: Promise<void>;
+  /** Called with a line for the master's operator. */
+  readonly onNotice?: (line: string) => void;
   /** Returns a unique name for a job. */
   readonly newJob: () => string;
   readonly onEvent: (event: string, told: Readonly<Record<string, unknown>>) => void;
@@ -87,6 +89,8 @@ class Detached implements DetachedJobs {
   readonly #starting: Map<string, { readonly driver: string; readonly ended: Promise<void> }> = new Map();
   /** Blobs of this term. The log may not name them yet. */
   readonly #own: Set<string> = new Set();
+  /** Jobs of earlier terms that wait for a worker. */
+  readonly #waiting: Set<string> = new Set();
   #cancelExpiry: (() => void) | undefined;
 
   constructor(parts: DetachedParts) {
@@ -143,6 +147,7 @@ class Detached implements DetachedJobs {
     if (logged !== undefined && logged.body !== undefined && logged.end === undefined) {
       const listeners = this.#listeners.get(job) ?? new Map<string, DriverConnection>();
       this.#listeners.set(job, listeners.set(request, connection));
+      if (this.#waiting.has(job)) warnOfWaiting(connection, job);
       if (this.#isHeld(job)) await this.#approve(logged, logged.body);
       return;
     }
@@ -197,7 +202,7 @@ class Detached implements DetachedJobs {
   }
 
   stagesOf(job: string): readonly JobStageReport[] | undefined {
-    return this.#running.get(job)?.stages();
+    return this.#waiting.has(job) ? undefined : this.#running.get(job)?.stages();
   }
 
   close(): void {
@@ -259,7 +264,19 @@ class Detached implements DetachedJobs {
       return await this.#end(running, "failed", failed(thrown));
     }
     await this.#parts.recovered;
+    if (this.#parts.pool.slotCount() === 0) await this.#untilWorker(running);
     await this.#run(running, bytes, logged);
+  }
+
+  /** Waits without a limit, because workers may start long after their master, and a failure would be stored. */
+  async #untilWorker({ job, cancel: { signal } }: RunningDetached): Promise<void> {
+    if (signal.aborted) return;
+    this.#waiting.add(job);
+    this.#parts.onNotice?.(waitingNotice(job));
+    for (const connection of this.#listeners.get(job)?.values() ?? []) warnOfWaiting(connection, job);
+    const canceled = new Promise((resolve) => signal.addEventListener("abort", resolve, { once: true }));
+    await Promise.race([this.#parts.pool.untilWorkers(1), canceled]);
+    this.#waiting.delete(job);
   }
 
   async #run(running: RunningDetached, body: Uint8Array, logged: LoggedJob | undefined): Promise<void> {
@@ -388,6 +405,14 @@ class Detached implements DetachedJobs {
 async function deliver(connection: DriverConnection, request: string, { end, results }: DetachedResult): Promise<void> {
   const blocks = results.map((own) => own.map((bytes) => ({ kind: "inline", bytes }) as const));
   await connection.deliver(request, end, blocks);
+}
+
+function waitingNotice(job: string): string {
+  return `the detached job ${job} waits for a worker; start one, or end the job with tutti kill ${job}`;
+}
+
+function warnOfWaiting(connection: DriverConnection, job: string): void {
+  connection.warn({ driver: connection.driver, text: waitingNotice(job), code: "TUTTI_OPERATION" });
 }
 
 function failed(thrown: unknown): DetachedResult {

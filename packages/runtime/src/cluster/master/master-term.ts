@@ -55,6 +55,8 @@ export interface TermParts extends TermOptions {
   readonly signal: AbortSignal;
   /** Called with each event and its job. */
   readonly onEvent: (event: string, told: Readonly<Record<string, unknown>>) => void;
+  /** Called with a line for the master's operator. */
+  readonly onNotice?: (line: string) => void;
   readonly clock: Clock;
 }
 

@@ -16,6 +16,7 @@ export interface JobReport {
   /** `JobGraph.label`, such as `count at report.ts:12`. undefined: the job has only its name. */
   readonly label: string | undefined;
   readonly driver: string;
+  /** `waiting`: a detached job of an earlier master needs a worker, or a driver that attaches. */
   readonly state: "waiting" | "running" | "succeeded" | "failed" | "canceled";
   readonly startedAtMs: number;
   readonly endedAtMs: number | undefined;
