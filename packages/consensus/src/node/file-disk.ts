@@ -1,7 +1,7 @@
 import { constants, fdatasync, write } from "node:fs";
 import { open, readFile, readdir } from "node:fs/promises";
 import { join } from "node:path";
-import { makePrivateDirectory, removeWithRetry, renameWithRetry, syncDirectory } from "@tutti/stdx/files";
+import { entryModesIn, makePrivateDirectory, removeWithRetry, renameWithRetry, syncDirectory } from "@tutti/stdx/files";
 import { createMutex, isError } from "@tutti/stdx";
 import { checkArguments } from "../call-checks.ts";
 import type { Disk, DiskFile, DiskReader } from "../ports/disk.ts";
@@ -117,7 +117,7 @@ export function createFileDisk(directory: string): Disk {
     openReader: (name) => openReader(pathOf(name)),
     open: async (name) => {
       await freeing.settled();
-      const handle = await open(pathOf(name), constants.O_RDWR | constants.O_CREAT);
+      const handle = await open(pathOf(name), constants.O_RDWR | constants.O_CREAT, entryModesIn(directory).file);
       const { fd } = handle;
       const file: DiskFile = {
         write: (bytes, offset) => writeAll(fd, bytes, offset),

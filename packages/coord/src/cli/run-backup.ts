@@ -3,7 +3,13 @@ import { get as getHttp, type IncomingMessage } from "node:http";
 import { get as getHttps } from "node:https";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { makePrivateDirectory, renameWithRetry, syncDirectory } from "@tutti/stdx/files";
+import {
+  entryModesIn,
+  makeDirectoryDurably,
+  makePrivateDirectory,
+  renameWithRetry,
+  syncDirectory,
+} from "@tutti/stdx/files";
 import { CoordError } from "../coord-error.ts";
 import {
   decodeApacheSnapshot,
@@ -111,7 +117,7 @@ async function fetchState(server: AdminServer, allowsStale: boolean): Promise<Sn
 async function store(directory: string, state: SnapshotState): Promise<string> {
   const folder = join(directory, "version-2");
   await makePrivateDirectory(directory);
-  await makePrivateDirectory(folder);
+  await makeDirectoryDurably(folder, entryModesIn(directory).folder);
   const later = await findLaterFile(directory, state.lastZxid);
   if (later !== undefined)
     throw new CoordError(
@@ -121,7 +127,7 @@ async function store(directory: string, state: SnapshotState): Promise<string> {
   const file = join(folder, snapshotFileName(state.lastZxid));
   const temporary = `${file}.${process.pid}.tmp`;
   try {
-    await writeFile(temporary, encodeApacheSnapshot(state), { flush: true });
+    await writeFile(temporary, encodeApacheSnapshot(state), { flush: true, mode: entryModesIn(folder).file });
     decodeApacheSnapshot(await readFile(temporary), state.lastZxid);
     await renameWithRetry(temporary, file);
   } finally {

@@ -1,9 +1,9 @@
 // The permissions of local outputs and checkpoints. Other stores have rules of their own.
 import type { Stats } from "node:fs";
-import { chmod, chown, readdir, stat } from "node:fs/promises";
+import { chmod, chown, mkdir, readdir, stat } from "node:fs/promises";
 import path from "node:path";
 import { inParallel } from "@tutti/stdx";
-import { makePrivateDirectory } from "@tutti/stdx/files";
+import { entryModesIn, makePrivateDirectory } from "@tutti/stdx/files";
 import { DatasetError } from "../base/dataset-error.ts";
 import type { FileAccess } from "./file-access.ts";
 import { localFiles } from "./local-files.ts";
@@ -18,6 +18,26 @@ interface Place {
 export async function createPrivately({ files, path: directory }: Place): Promise<void> {
   // The first write of the caller reports a failure.
   if (files === localFiles) await makePrivateDirectory(directory).catch(() => undefined);
+}
+
+/**
+ * Closes the entries of a checkpoint to other users, if they can enter its directory. Creates missing folders, so that
+ * no row is ever readable.
+ */
+export async function closeEntries(
+  { files, path: directory }: Place,
+  entries: { readonly folders: readonly string[]; readonly files: readonly string[] },
+): Promise<void> {
+  if (files !== localFiles || (((await statsOf(directory))?.mode ?? 0) & 0o011) === 0) return;
+  const { folder } = entryModesIn(directory);
+  // The first write of the caller reports a failure.
+  for (const name of entries.folders) await mkdir(path.join(directory, name), folder).catch(() => undefined);
+  for (const name of [...entries.folders, ...entries.files]) {
+    const entry = path.join(directory, name);
+    const stats = await statsOf(entry);
+    if (stats !== undefined && (stats.mode & 0o777 & ~folder) !== 0)
+      await setMode(entry, stats.mode & (0o7000 | folder));
+  }
 }
 
 /** Closes a pending directory to other users. */

@@ -27,7 +27,7 @@ import { analyzeStream, walkStream, type StreamPlan } from "./stream-plan.ts";
 import type { StreamOptions, StreamQuery } from "../frame/streams/stream-query.ts";
 import type { OutputMode, StreamSink } from "../frame/streams/stream-sink.ts";
 import path from "node:path";
-import { createPrivately } from "../files/file-modes.ts";
+import { closeEntries, createPrivately } from "../files/file-modes.ts";
 
 /** Parts of a query that tests replace. */
 export interface TestHooks extends Partial<StateLimits> {
@@ -193,6 +193,8 @@ async function openCheckpoint(
   const lease = await takeLease(checkpoint, () => isOpen(session));
   try {
     const log = await openBatchLog(checkpoint, { id: randomUUID(), sources: sources.map(({ name }) => name) }, lease);
+    const folders = ["owners", "offsets", "commits", "sources", "state"];
+    await closeEntries(locate(checkpoint), { folders, files: ["metadata"] });
     const { owner, end } = log;
     await checkSources(checkpoint, log, sources);
     const hasLegacyState = end !== undefined && end.layouts === undefined && Object.keys(end.state).length > 0;

@@ -54,4 +54,19 @@ describe.skipIf(process.platform === "win32")("modes", () => {
     );
     expect(modeOf(checkpoint)).toBe("700");
   });
+
+  test("the entries of a stream's checkpoint are private in a directory that all users can enter", async () => {
+    const [input, checkpoint] = [`${directory}/open-in`, `${directory}/open`];
+    await salaries.write.json(input);
+    mkdirSync(checkpoint);
+    chmodSync(checkpoint, 0o755);
+    const names = stream(tutti)
+      .schema(struct({ name: t.string }))
+      .json(input);
+    for (let run = 0; run < 2; run++) await runOnce(names.dropDuplicates(["name"]), { checkpoint });
+    const entries = readdirSync(checkpoint);
+    expect(entries).toEqual(expect.arrayContaining(["metadata", "offsets"]));
+    expect(entries.filter((name) => !modeOf(checkpoint, name).endsWith("00"))).toEqual([]);
+    expect(modeOf(checkpoint)).toBe("755");
+  });
 });

@@ -1,5 +1,6 @@
 import { chmod, copyFile, stat } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
+import { entryModesIn } from "@tutti/stdx/files";
 import { createFileDisk, seedStorage } from "@tutti/consensus";
 import { syncDirectory } from "@tutti/stdx/files";
 import { openJournal } from "../broker/open-broker.ts";
@@ -63,8 +64,8 @@ export async function restoreBackup(backup: string, options: RestoreOptions): Pr
       const folder = await store.openDirectory(dirname(file.path));
       const target = join(directory, file.path);
       await copyFile(join(backup, file.path), target);
-      // The backup may be read-only.
-      await chmod(target, (await stat(target)).mode | 0o600);
+      // The backup may be read-only, or open to all users.
+      await chmod(target, ((await stat(target)).mode | 0o600) & entryModesIn(directory).file);
       await verifyFile(directory, file);
       const copy = await folder.open(basename(file.path));
       try {

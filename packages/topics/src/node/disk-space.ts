@@ -1,9 +1,10 @@
 import { rmSync, statfsSync, statSync } from "node:fs";
 import { stat, writeFile } from "node:fs/promises";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { type Disk, FileShortage } from "@tutti/consensus";
 import { isOutOfSpace, processClock } from "@tutti/stdx";
+import { entryModesIn } from "@tutti/stdx/files";
 import type { StoreSpace } from "../ports/log-files.ts";
 import type { Logger } from "../ports/logger.ts";
 import { TopicsError } from "../topics-error.ts";
@@ -151,9 +152,9 @@ export class DiskSpace implements StoreSpace {
 
   async #writeBallast(byteCount: number): Promise<void> {
     if ((await stat(this.#ballastPath).catch(() => undefined))?.size === byteCount) return;
-    await writeFile(this.#ballastPath, new Uint8Array(byteCount)).catch((thrown: unknown) =>
-      this.#options.logger?.warn(`cannot write ${this.#ballastPath}: ${String(thrown)}`),
-    );
+    await writeFile(this.#ballastPath, new Uint8Array(byteCount), {
+      mode: entryModesIn(dirname(this.#ballastPath)).file,
+    }).catch((thrown: unknown) => this.#options.logger?.warn(`cannot write ${this.#ballastPath}: ${String(thrown)}`));
   }
 
   /**

@@ -2,6 +2,7 @@ import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { ConsensusError, createFileDisk } from "@tutti/consensus";
 import {
+  entryModesIn,
   makeDirectoryDurably,
   makePrivateDirectory,
   removeWithRetry,
@@ -74,7 +75,7 @@ export async function openFileStore(
     },
     openDirectory: async (path) => {
       const opened = join(directory, path);
-      await space.guard(() => space.shortage.run(() => makeDirectoryDurably(opened)));
+      await space.guard(() => space.shortage.run(() => makeDirectoryDurably(opened, entryModesIn(directory).folder)));
       return logDirectoryOf(opened, files, space);
     },
     removeDirectory: (path) => space.shortage.run(() => removeWithRetry(join(directory, path), { recursive: true })),

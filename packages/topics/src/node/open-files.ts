@@ -1,6 +1,8 @@
 import { constants } from "node:fs";
 import { type FileHandle, open } from "node:fs/promises";
+import { dirname } from "node:path";
 import type { FileShortage } from "@tutti/consensus";
+import { entryModesIn } from "@tutti/stdx/files";
 import { readFileLimit } from "@tutti/stdx/server";
 
 /** Returns the descriptors that log files may take. Three quarters of the limit stay for other uses. */
@@ -83,7 +85,8 @@ export class OpenFiles {
     this.#counted.add(file);
     try {
       await closing;
-      const opening = (): Promise<FileHandle> => open(file.path, constants.O_RDWR | flags);
+      const mode = flags & constants.O_CREAT ? entryModesIn(dirname(file.path)).file : undefined;
+      const opening = (): Promise<FileHandle> => open(file.path, constants.O_RDWR | flags, mode);
       return (file.handle = await (file.shortage?.run(opening) ?? opening()));
     } catch (thrown) {
       this.#uncount(file);

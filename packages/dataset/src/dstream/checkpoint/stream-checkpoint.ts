@@ -21,7 +21,7 @@ import { checkProgram, describeProgram, type Program } from "./describe-program.
 import { checkFunctions, digestsOf } from "./function-digests.ts";
 import { missingFile, readRecord, RecordLog, recordText } from "./record-log.ts";
 import { StoredMemories, type StoredMemory } from "./stored-memories.ts";
-import { createPrivately } from "../../files/file-modes.ts";
+import { closeEntries, createPrivately } from "../../files/file-modes.ts";
 
 interface Metadata extends Program {
   readonly id: string;
@@ -82,6 +82,8 @@ export class StreamCheckpoint {
     checkProgram(directory, stored, program);
     const lease = await takeLease(directory, isAlive);
     try {
+      const folders = ["owners", "offsets", "commits", "sources", "rows"];
+      await closeEntries(locate(directory), { folders, files: ["metadata"] });
       const offsets = await RecordLog.open<Offsets>(entryName(directory, "offsets"), lease);
       const commits = await RecordLog.open<Commit>(entryName(directory, "commits"), lease);
       return new StreamCheckpoint(graph, { id: stored.id, directory, lease, logs: { offsets, commits } });

@@ -1,6 +1,7 @@
 // The file `places` has the paths of the sources relative to the checkpoint. They stay the same if both move together.
 import path from "node:path";
-import { entryName } from "../../files/location.ts";
+import { closeEntries } from "../../files/file-modes.ts";
+import { entryName, locate } from "../../files/location.ts";
 import { missingAmong } from "../../files/missing-files.ts";
 import { createDurably } from "../../files/sync-files.ts";
 import { fileLocation } from "../file-location.ts";
@@ -24,4 +25,5 @@ export async function storePlaces(checkpoint: string, sources: readonly StreamLe
   const places = sources.map((source) => placeOf(source, checkpoint));
   if (places.some((place) => place !== undefined) && (await readPlaces(checkpoint)).length === 0)
     await createDurably(entryName(checkpoint, "places"), checkpointText(places));
+  await closeEntries(locate(checkpoint), { folders: [], files: ["places"] });
 }

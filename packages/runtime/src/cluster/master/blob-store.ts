@@ -3,7 +3,14 @@ import { open as openFile, readdir, readFile } from "node:fs/promises";
 import path from "node:path";
 import type { Session, Transaction } from "@tutti/coord";
 import type { Lease } from "@tutti/coord/recipes";
-import { makeDirectoryDurably, removeWithRetry, renameWithRetry, syncDirectory, syncFile } from "@tutti/stdx/files";
+import {
+  entryModesIn,
+  makeDirectoryDurably,
+  removeWithRetry,
+  renameWithRetry,
+  syncDirectory,
+  syncFile,
+} from "@tutti/stdx/files";
 import { jobOf, type BlobName } from "../../core/master-state.ts";
 import { RuntimeError } from "../../runtime-error.ts";
 import { decrypt, encrypt, type StoreSeal } from "./store-seal.ts";
@@ -128,7 +135,7 @@ function openBlobDirectory(directory: string): BlobStore {
     put: (name, bytes) =>
       guarded(`${name} cannot be written`, async () => {
         const aside = `${pathOf(name)}.${process.pid}.tmp`;
-        const file = await openFile(aside, "w", 0o600);
+        const file = await openFile(aside, "w", entryModesIn(directory).file);
         try {
           await file.writeFile(bytes);
           await syncFile(file);
