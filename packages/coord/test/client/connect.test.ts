@@ -85,3 +85,18 @@ test("SASL reads plain and quoted values, and fails without a nonce or the serve
   );
   expect(client.next(text.encode("rspauth=0"))).toEqual({ kind: "failed" });
 });
+
+test.each([
+  "ada:s3cret@127.0.0.1:1",
+  "ada:s3cret/s3cret@127.0.0.1:1/app",
+  "zk://ada:s3cret@127.0.0.1:1",
+  "ada:s3cret,s3cret@127.0.0.1:1",
+])("the error for the connect string %s names the options for a login, and hides the password", async (target) => {
+  const message = await connect(target).then(String, String);
+  expect(message).toMatch(/…@127\.0\.0\.1:1.*sasl/);
+  expect(message).not.toContain("s3cret");
+});
+
+test("a chroot may contain @", () => {
+  expect(parseConnectString("localhost:7/ada@shop").chroot).toBe("/ada@shop");
+});

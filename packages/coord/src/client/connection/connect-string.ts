@@ -16,6 +16,15 @@ export function parseConnectString(text: string): ConnectTarget {
   const list = slash < 0 ? text : text.slice(0, slash);
   const path = slash < 0 ? "" : text.slice(slash);
   const chroot = path === "/" ? "" : path;
+  // A password may contain a slash, so an @ belongs to the chroot only after a valid list of servers.
+  const isList = list.split(",").every((part) => parseAddress(part.trim(), portDefault) !== undefined);
+  if (list.includes("@") || (!isList && path.includes("@"))) {
+    const shown = `…${text.slice(text.lastIndexOf("@"))}`;
+    throw new CoordError(
+      "invalid-options",
+      `the connect string must have no login, got "${shown}"; use the option sasl or auth`,
+    );
+  }
   if (chroot !== "") validatePath(chroot, "connect");
   const hosts = list.split(",").map((part) => {
     const parsed = parseAddress(part.trim(), portDefault);

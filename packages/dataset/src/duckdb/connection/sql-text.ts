@@ -45,9 +45,12 @@ export async function checkSqlText(
   if (table !== undefined) {
     const names = views.map(({ name }) => name);
     const near = names.length === 0 ? "" : ` (${suggest(table, names)})`;
+    const forFiles = /[./\\]/.test(table)
+      ? ". To read a file, insert a frame of tutti.read, or create the context with sqlReadsFiles"
+      : "";
     throw new DatasetError(
       "unknown-table",
-      `the SQL text reads ${JSON.stringify(table)}, which is not a view${near}; insert frames with \${frame}`,
+      `the SQL text reads ${JSON.stringify(table)}, which is not a view${near}; insert frames with \${frame}${forFiles}`,
     );
   }
   const reader =

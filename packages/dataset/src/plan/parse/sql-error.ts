@@ -1,4 +1,5 @@
 import { DatasetError, type DatasetErrorCode, type DatasetErrorOptions } from "../../base/dataset-error.ts";
+import { maskPasswords } from "./mask-passwords.ts";
 
 /** A position in an SQL text. */
 export interface SqlPosition {
@@ -27,8 +28,9 @@ export function errorAt(
   const line = sql.slice(0, start).split("\n").length;
   const from = Math.max(start, at - excerptRadius);
   const to = Math.min(end, at + excerptRadius);
-  const before = `${from > start ? "…" : ""}${sql.slice(from, at)}`;
-  const excerpt = `${before}${sql.slice(at, to).trimEnd()}${to < end ? "…" : ""}`.replaceAll("\t", " ");
+  const shown = maskPasswords(sql);
+  const before = `${from > start ? "…" : ""}${shown.slice(from, at)}`;
+  const excerpt = `${before}${shown.slice(at, to).trimEnd()}${to < end ? "…" : ""}`.replaceAll("\t", " ");
   const caret = `${" ".repeat(Array.from(before).length)}^`;
   return new PositionedError(
     code,

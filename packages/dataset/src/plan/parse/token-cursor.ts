@@ -1,5 +1,6 @@
 import type { DatasetError } from "../../base/dataset-error.ts";
 import { warnOfStringEscapes } from "./lost-backslashes.ts";
+import { maskPasswords } from "./mask-passwords.ts";
 import { errorAt } from "./sql-error.ts";
 import { sqlTokens, type SqlToken, type TokenOptions } from "./sql-tokens.ts";
 
@@ -114,7 +115,8 @@ export class TokenCursor {
   /** Returns the syntax error for the next token. */
   expected(wanted: string): DatasetError {
     const { kind, at, end } = this.next;
-    const found = kind === "end" ? "end of input" : JSON.stringify(this.sql.slice(at, Math.min(end, at + 40)));
+    const found =
+      kind === "end" ? "end of input" : JSON.stringify(maskPasswords(this.sql).slice(at, Math.min(end, at + 40)));
     return this.error(`syntax error: expected ${wanted}, got ${found}`);
   }
 

@@ -126,3 +126,7 @@ describe("a value in a template", () => {
     expect(await rows.collect()).toEqual([{ "it's": "--''x", a$b$: false, c: "y" }]);
   });
 });
+
+test("the error for a file in place of a table names sqlReadsFiles", async () => {
+  await expect(tutti.sql`select * from 's.csv'`.collect()).rejects.toThrow(/not a view.*sqlReadsFiles/);
+});

@@ -28,3 +28,26 @@ test.each(["ada@shop.example:s3cret", "ada:my@s3cret", "s3cret"])(
     expect(texts.join()).not.toContain("s3cret");
   },
 );
+
+test.each([
+  "create table j using jdbc options(password 's3cret', dbtable 'x')",
+  "create table j using jdbc options(password 's3cret' dbtable 'x')",
+  "create table j using jdbc options(password 's3cret, dbtable 'x')",
+  "create table j using jdbc options(dbtable password 's3cret')",
+  "create table j using jdbc options(password s3cret 'x')",
+  "create table j using jdbc options(password's3cret')",
+  `create table j using jdbc options('PASSWORD' = "it's s3cret")`,
+  "create table j using jdbc options(password\n'a\\'s3cret' dbtable 'x')",
+  "create table j using jdbc options(url 'jdbc:x://h;password=s3cret')",
+  "create table j using jdbc options(url 'pg://ada:s3cret-and-a-very-long-rest-of-it@h/d')",
+  "create table j options(fs.s3a.secret.key 's3cret' x)",
+])("the error of %j hides the password", async (sql) => {
+  const error = (await tutti.runSqlScript(sql).catch((thrown: unknown) => thrown)) as Error;
+  expect(error.message).toContain("in the statement at line 1: create table j");
+  expect(`${error.message} ${String(error.cause)}`).not.toContain("s3c");
+});
+
+test("an error shows a column that is called password", async () => {
+  const sql = "select a, password from users where kind = 'token' and b = 'c' )";
+  await expect(tutti.runSqlScript(sql)).rejects.toThrow(sql.slice(5));
+});

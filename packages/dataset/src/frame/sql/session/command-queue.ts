@@ -1,4 +1,5 @@
 import { QueryScope } from "../../../base/queries/query-scope.ts";
+import { maskPasswords } from "../../../plan/parse/mask-passwords.ts";
 import { untilAborted } from "../../../base/aborted.ts";
 import { DatasetError } from "../../../base/dataset-error.ts";
 import { reportUnreceived } from "../../../base/unreceived-error.ts";
@@ -209,9 +210,7 @@ function isInCommand(): boolean {
 
 /** Returns the start of a statement, for messages. */
 export function statementLabel(sql: string): string {
-  const text = sql
-    .replace(/^(?:\s+|--.*|\/\*[^]*?\*\/)*/, "")
-    .slice(0, 400)
+  const text = maskPasswords(sql.replace(/^(?:\s+|--.*|\/\*[^]*?\*\/)*/, "").slice(0, 400))
     .replaceAll(/\s+/g, " ")
     .trim();
   // The value of a setting may be a password.
