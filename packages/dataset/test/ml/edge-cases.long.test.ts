@@ -185,11 +185,10 @@ test("an update that changes a state which all vertices start with changes only 
   expect(first).toEqual(make());
 });
 
-test("a damping of null does not count as 0, and aggregateMessages reports unknown options", async () => {
+test("a damping of null does not count as 0, and aggregateMessages rejects unknown options", async () => {
   await expect(chain.pageRank({ damping: null as never })).rejects.toThrow(/damping must be .*, got null/);
   const functions = { send: () => undefined, merge: () => 0, direction: "in" };
-  const warnings = await collectWarnings(async () => void (await chain.aggregateMessages(functions)));
-  expect(warnings).toEqual([expect.stringContaining("direction")]);
+  await expect(async () => chain.aggregateMessages(functions)).rejects.toThrow("direction");
 });
 
 test("trees name the weights, too, if one class is left", async () => {

@@ -86,9 +86,9 @@ const causes: [string, WarningCode, (tutti: Context, directory: string) => (outp
     (tutti) => (output) => tutti.createDataFrame([{ id: 0 }], Row).write.csv(output, { nullValue: "0" }),
   ],
   [
-    "a surplus argument",
+    "an option without effect",
     "TUTTI_IGNORED_OPTION",
-    (tutti) => () => tutti.rangeFrame(1).distinct(...(["id"] as never as [])),
+    (tutti) => written(tutti.rangeFrame(1).hint("broadcast").join(tutti.rangeFrame(1), "id", "left")),
   ],
   [
     "a task of a persisted RDD",
@@ -190,14 +190,14 @@ test("another context and other libraries only warn within a strict query", asyn
   expect(await collectWarnings(() => frame.count())).toEqual(["from a library", expect.stringContaining("dropped 1")]);
 });
 
-test("dropped rows and wrong calls stay process warnings beside a logger", async () => {
+test("dropped rows stay process warnings beside a logger", async () => {
   forgetWarnings();
   const { lines, logger } = recorder();
   const warnings = await collectWarnings(async () => {
-    const { tutti, directory } = openWarehouse({ logger, timezone: "UTC" } as never);
+    const { tutti, directory } = openWarehouse({ logger });
     await malformed(tutti, directory).count();
   });
-  expect(lines).toEqual([`[TUTTI_IGNORED_OPTION] ${warnings[0]}`, `[TUTTI_DROPPED_DATA] ${warnings[1]}`]);
+  expect(lines).toEqual([`[TUTTI_DROPPED_DATA] ${warnings[0]}`]);
 });
 
 test('"data" fails a job on a dropped row, and a code beside it still counts', async () => {
