@@ -31,7 +31,7 @@ const detached = "cluster/master/detached-jobs.ts";
 export const plants: readonly Plant[] = [
   { kind: "unfenced", name: "a deposed master writes on", foundBy: 54 },
   planted(1, "readers of a replaced output keep their results", scheduler, ["this.#rollBack(task);", "void task;"]),
-  planted(1, "readers of an equal output run again", scheduler, ["digest !== earlier.digest", "digest !== null"]),
+  planted(171, "readers of an equal output run again", scheduler, ["digest !== earlier.digest", "digest !== null"]),
   planted(1, "a new master adopts attempts that have read other input", lane, [
     "inputSuffixOf(id) === suffix",
     "id !== suffix",
@@ -111,16 +111,16 @@ export const plants: readonly Plant[] = [
     "slice()",
   ]),
   planted(3, "a job without a driver is nobody's after a takeover", detached, [
-    "if (logged.end === undefined && logged.body !== undefined) void",
-    "if (logged.job === undefined && logged.body !== undefined) void",
+    "if (logged.end === undefined && logged.body !== undefined &&",
+    "if (logged.job === undefined && logged.body !== undefined &&",
   ]),
-  planted(388, "a result is named before it is kept", detached, [
-    "await this.#put(blobs, name, encoded",
-    "void this.#put(blobs, name, encoded",
+  planted(337, "a result is named before it is kept", detached, [
+    "await this.#parts.blobs.put(",
+    'if (what.startsWith("the result")) void this.#parts.blobs.put(name.name, sealed); else await this.#parts.blobs.put(',
   ]),
   planted(663, "a job is named before it is kept", detached, [
-    "await this.#put(blobs, body, bytes",
-    "void this.#put(blobs, body, bytes",
+    "await this.#parts.blobs.put(",
+    'if (what.startsWith("the job")) void this.#parts.blobs.put(name.name, sealed); else await this.#parts.blobs.put(',
   ]),
   planted(5, "a job that is handed over twice is two", detached, ["this.#starting.get(request);", "undefined;"]),
   planted(208, "what a dead master left stays", detached, ["void this.#sweep();", ""]),
