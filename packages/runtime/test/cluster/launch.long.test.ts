@@ -358,13 +358,17 @@ describe("the launcher for Kubernetes", () => {
   });
 
   test.for([
-    [{ ...podTemplate, labels: {} }, /labels/],
     [{ spec: { ...podTemplate.spec, restartPolicy: "Always" } }, /restartPolicy/],
     [{ spec: { containers: [{ image: "program" }, { image: "proxy" }] } }, /initContainers/],
     [{ spec: { containers: [{ image: "program", env: [{ name: "TUTTI_SECRET_FILE" }] }] } }, /overrides/],
   ] as const)("warns about the template %j", async ([template, warning]) => {
     const create = (): Launcher => kubernetesLauncher({ podTemplate: template, server: "https://127.0.0.1" });
     expect(await collectWarnings(create)).toEqual([expect.stringMatching(warning)]);
+  });
+
+  test("rejects labels beside the template's metadata", () => {
+    const options = { podTemplate: { ...podTemplate, labels: {} }, server: "https://127.0.0.1" };
+    expect(() => kubernetesLauncher(options)).toThrow("has no option labels");
   });
 
   test.for([{ args: "--slots 2" }, { env: { TZ: "UTC" } }] as object[])("rejects the container fields %j", (fields) => {

@@ -14,7 +14,7 @@ test("power cuts and full disks lose nothing that was acknowledged", async () =>
 });
 
 test("members of an ensemble keep the same records while machines, disks and the network fail", async () => {
-  const seeds = scaledSeeds(14);
+  const seeds = scaledSeeds(24);
   const counts = await runSeeds(seeds, simulateMembers);
   if (seeds.length > 1)
     expect([...rareEvents, "copy after an absence" as const].filter((one) => !counts.has(one))).toEqual([]);

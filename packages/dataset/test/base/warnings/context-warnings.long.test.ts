@@ -88,7 +88,7 @@ const causes: [string, WarningCode, (tutti: Context, directory: string) => (outp
   [
     "an option without effect",
     "TUTTI_IGNORED_OPTION",
-    (tutti) => written(tutti.rangeFrame(1).hint("broadcast").join(tutti.rangeFrame(1), "id", "left")),
+    (tutti) => () => tutti.rangeFrame(1).hint("broadcast").join(tutti.rangeFrame(1), "id", "left").count(),
   ],
   [
     "a task of a persisted RDD",
