@@ -46,5 +46,4 @@ export {
 export { clientTlsNames } from "./tls-names.ts";
 export { whenUnreachable } from "./when-unreachable.ts";
 export { withoutCode } from "./without-code.ts";
-export { isSignalName } from "./is-signal-name.ts";
 export { isOutOfSpace } from "./is-out-of-space.ts";

@@ -1,4 +1,4 @@
-import { isSignalName, kinds, startDeadline } from "@tutti/stdx";
+import { kinds, startDeadline } from "@tutti/stdx";
 import { checkOptions } from "../call-checks.ts";
 import { RuntimeError } from "../runtime-error.ts";
 
@@ -45,7 +45,8 @@ export class OpenWork {
    * once.
    */
   async close(options: CloseOptions | undefined, end: () => Promise<void>): Promise<void> {
-    if (!isSignalName(options))
+    // `close` may be a listener that gets a string, such as the name of a signal. Digits are a time to drain.
+    if (typeof options !== "string" || /^\d+$/.test(options))
       checkOptions("executor.close", options, { drainMs: kinds.orNull(kinds.duration) }, { bare: "drainMs" });
     const drainMs = options?.drainMs ?? 0;
     this.#isClosing = true;

@@ -1,4 +1,4 @@
-import { isSignalName, kinds, type ForeignOption, type OptionNames, type OptionRules } from "@tutti/stdx";
+import { kinds, type ForeignOption, type OptionNames, type OptionRules } from "@tutti/stdx";
 import { checkOptions } from "../../call-checks.ts";
 import type {
   CallOptions,
@@ -100,7 +100,8 @@ export function checked<Options extends CallOptions>(
   options: Options | undefined,
   names: OptionNames<CallOptions> = callNames,
 ): Options {
-  if (isSignalName(options)) options = undefined;
+  // `process.on("SIGTERM", recipe.close)` passes the name of the signal.
+  if (typeof options === "string" && /^SIG[A-Z0-9]+$/.test(options)) options = undefined;
   checkCall<CallOptions>(caller, options, names);
   return {
     ...options,
