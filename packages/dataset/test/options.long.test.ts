@@ -1,4 +1,4 @@
-import { readFile, writeFile } from "node:fs/promises";
+import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { Readable } from "node:stream";
 import {
@@ -383,7 +383,7 @@ test("a setting that only tunes Spark is no mistake, also if it ends like one th
 
 test("a stage that was saved with a number for a flag loads", async () => {
   const stage = ml.hashingTf({ ...named, isNormalized: true });
-  const saved = { ...JSON.parse(JSON.stringify(stage)), isNormalized: 1 };
+  const saved = { ...(JSON.parse(JSON.stringify(stage)) as object), isNormalized: 1 };
   expect(JSON.stringify(await call(stage, "load", saved))).toBe(JSON.stringify(stage));
 });
 
@@ -522,8 +522,8 @@ test("the arguments that map, reduce and forEach add, and undefined, are not sur
   new Set([frame]).forEach(frame.intersect.bind(frame));
   const results = [
     ...[frame].map(frame.except.bind(frame)),
-    ...[file].map(tutti.read.text as (path: string) => { count(): Promise<number> }),
-    ...[file].map(tutti.textFile as (path: string) => { count(): Promise<number> }),
+    ...[file].map(tutti.read.text.bind(tutti.read) as (path: string) => { count(): Promise<number> }),
+    ...[file].map(tutti.textFile.bind(tutti) as (path: string) => { count(): Promise<number> }),
     frame.select(...Array.from(new Set(["x"]), col)),
     (await call(frame, "offset", 1, undefined)) as typeof frame,
   ];

@@ -1,4 +1,4 @@
-import { collectWarnings, uncheckedArguments, uncheckedOptions } from "@tutti/testkit";
+import { uncheckedArguments, uncheckedOptions } from "@tutti/testkit";
 import { expect, test } from "vitest";
 import * as clusters from "../src/cluster/index.ts";
 import * as runtime from "../src/index.ts";

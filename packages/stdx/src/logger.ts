@@ -1,6 +1,5 @@
 import { runGuarded } from "./guard-listeners.ts";
 import { logLevels } from "./log-levels.ts";
-import { showValue } from "./show-value.ts";
 import {
   currentWarningSink,
   emitWarning,

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { callChecks, kinds } from "../src/index.ts";
+import { callChecks, kinds, showValue } from "../src/index.ts";
 
 const values = [
   undefined,
@@ -40,7 +40,7 @@ test.each([
   for (const size of values) {
     const check = () => checkOptions("open", { size }, { size: kind });
     if ((accepted as unknown[]).includes(size)) check();
-    else expect(check, String(size)).toThrow(`open: size must be ${rule}, got `);
+    else expect(check, showValue(size)).toThrow(`open: size must be ${rule}, got `);
   }
 });
 

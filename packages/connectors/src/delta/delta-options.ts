@@ -81,8 +81,8 @@ const foreign = {
 
 export function checkDeltaOptions(options: DeltaOptions): void {
   checkStoreOptions("deltaTable", options, { names, foreign });
-  const { version, timestamp, mergeSchema, overwriteSchema, replaceWhere, partitionOverwriteMode = "static" } = options;
-  const { upsertKey, uniqueKey, startingVersion, skipChangeCommits } = options;
+  const { version, timestamp, overwriteSchema, replaceWhere, partitionOverwriteMode = "static" } = options;
+  const { upsertKey, uniqueKey, startingVersion } = options;
   const reject = (rule: string): Error => invalidArgument(`deltaTable: ${rule}`);
   if (startingVersion !== undefined && startingVersion !== "latest")
     checkNumber("startingVersion", startingVersion, kinds.count(), reject);

@@ -1,6 +1,6 @@
 import { kinds, showValue } from "@tutti/stdx";
 import { checkArguments } from "../base/call-checks.ts";
-import { checkRdd, RddHandle } from "../rdd/api/rdd-handle.ts";
+import { checkRdd } from "../rdd/api/rdd-handle.ts";
 import { checkCount, checkFunction } from "../base/check-argument.ts";
 import type { Context } from "../context.ts";
 import { DatasetError } from "../base/dataset-error.ts";
@@ -156,7 +156,7 @@ export interface JobParts extends ActionOptions {
 export async function runJob(tutti: Context, parts: JobParts): Promise<MapReduceResult> {
   const { input, openMapper, openCombiner, openReducer, reducers = 1, group, output, signal, timeoutMs } = parts;
   checkCount("reducers", reducers);
-  const { warnings } = RddHandle.partsOf(checkRdd("the option input", input)).host;
+  checkRdd("the option input", input);
   if (!output)
     throw new DatasetError("invalid-argument", `output must be the path of a directory, got ${showValue(output)}`);
   const totals: Accumulator<Counters> = tutti.accumulator<Counters>({}, addCounters);

@@ -109,7 +109,6 @@ export function checkVacuum(options: DeltaVacuumOptions): void {
       enforceRetentionDuration: kinds.flag,
     },
   });
-  const { dryRun, enforceRetentionDuration } = options;
 }
 
 /** Rejects Delta's properties that this package would not apply, or that need another protocol. */

@@ -38,8 +38,8 @@ const scopes = new AsyncLocalStorage<readonly Scope[]>();
  * context of the call, as `AsyncLocalStorage` passes it on. So concurrent requests of a server exclude each other.
  *
  * Prefer `hold`, whose extent is exact. A function that calls `acquire` before its first `await` also makes its caller
- * the holder, with all the work that the caller starts before the release. After an `await` it does not: the caller then
- * waits for its own lock, and fails with `timeout` after 10 s.
+ * the holder, with all the work that the caller starts before the release. After an `await` it does not: the caller
+ * then waits for its own lock, and fails with `timeout` after 10 s.
  *
  * ```ts
  * import { connect } from "@tutti/coord";

@@ -10,7 +10,8 @@ const stuckMs = 10_000;
 
 /**
  * Acquires the inner lock of a reentrant lock. Without a `timeoutMs`, it fails if one lease of `acquired` blocks it for
- * long, because that lease may be the caller's own: an asynchronous context does not pass from a function to its caller.
+ * long, because that lease may be the caller's own: an asynchronous context does not pass from a function to its
+ * caller.
  */
 export async function acquireUnlessStuck(
   lock: Lock,

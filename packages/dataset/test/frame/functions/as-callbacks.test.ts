@@ -1,4 +1,3 @@
-import { collectWarnings } from "@tutti/testkit";
 import { expect, expectTypeOf, test } from "vitest";
 import { arraySort, col, type Column, round, toJson, transform } from "../../../src/index.ts";
 import { openWithFolder } from "../../open-with-folder.ts";

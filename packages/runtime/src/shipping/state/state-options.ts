@@ -30,7 +30,7 @@ export interface ThreadState {
 
 export const stateNames: OptionNames<StateOptions> = { setup: true, env: true, logger: kinds.logger };
 
-export function threadStateOf({ setup = [], env = {}, logger }: StateOptions): ThreadState {
+export function threadStateOf({ setup = [], env = {} }: StateOptions): ThreadState {
   // The messages have no values, because those may be secrets.
   if (typeof env !== "object" || env === null || Symbol.iterator in env)
     throw new RuntimeError("invalid-argument", "env must be an object such as { NAME: process.env.NAME }");
