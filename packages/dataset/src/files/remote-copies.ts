@@ -6,6 +6,7 @@ import { versionKey, versionOf } from "./file-version.ts";
 import { openSharedDirectory, type FragmentDirectory } from "./fragment-directory.ts";
 import { baseName, isRemote } from "./location.ts";
 import { chunksOf, openReader } from "./read-file.ts";
+import { recycle } from "./http/received-body.ts";
 
 /** The bytes [start, end) of a file. */
 export interface ByteRange {
@@ -295,6 +296,7 @@ async function movePiece(
     await writer.write(chunk, 0, chunk.length, position);
     position += chunk.length;
     onBytes?.(chunk.length);
+    recycle(chunk);
   }
   if (position < end) throw new DatasetError("unreadable", `${name} was truncated while it was being read`);
 }
