@@ -1,3 +1,4 @@
+import { AsyncLocalStorage } from "node:async_hooks";
 import { renameSync } from "node:fs";
 import { expect, test, vi } from "vitest";
 import { realClock } from "../../src/client/calls/real-timers.ts";
@@ -66,6 +67,8 @@ test.skipIf(process.platform !== "linux")(
     const lock = createLock(session, "/a");
     await createLock(session, "/plain").acquire();
     let next: Promise<string> | undefined;
+    // The holder itself may not write after its lease is lost.
+    const asOtherCaller = AsyncLocalStorage.snapshot();
     const holding = lock.hold(async ({ signal }) => {
       const newcomer = await join(directory);
       await expect(createLock(newcomer, "/a").acquire({ timeoutMs: 0 })).rejects.toThrow("which is this one, holds it");
@@ -74,10 +77,12 @@ test.skipIf(process.platform !== "linux")(
       renameSync(directory, `${directory}-removed`);
       await codeOf(session.create("/after"));
       await aborted(signal);
-      expect(await lock.tryAcquire()).toBeUndefined();
-      expect(await createLock(session, "/plain").tryAcquire()).toBeDefined();
-      next = codeOf(lock.acquire());
-      await expect(lock.acquire({ timeoutMs: 0 })).rejects.toThrow(`process ${process.pid} has held it since before`);
+      await asOtherCaller(async () => {
+        expect(await lock.tryAcquire()).toBeUndefined();
+        expect(await createLock(session, "/plain").tryAcquire()).toBeDefined();
+        next = codeOf(lock.acquire());
+        await expect(lock.acquire({ timeoutMs: 0 })).rejects.toThrow(`process ${process.pid} has held it since before`);
+      });
     });
     await warningsOf(() => expect(holding).rejects.toMatchObject({ code: "lease-lost", operation: "hold" }));
     expect(await next).toBe("ok");
