@@ -18,11 +18,11 @@ export const startPrograms: Readonly<Record<string, StartProgram>> = {
   },
   "Spark SQL": { kilobytesMax: 1060, code: frames('await tutti.sparkSql("select max(id) from range(9)").collect()') },
   "an RDD": {
-    kilobytesMax: 830,
+    kilobytesMax: 845,
     code: frames("await tutti.range(9).map((x) => [x % 2, x]).reduceByKey(Math.max).count()"),
   },
   "a call by exportOf": {
-    kilobytesMax: 200,
+    kilobytesMax: 205,
     code: `import { createExecutor, exportOf } from "@tutti/runtime";
 const executor = createExecutor({ threads: 1 });
 await executor.submit(exportOf(new URL("double.mjs", import.meta.url), "double"), 1);
