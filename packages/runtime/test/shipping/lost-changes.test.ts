@@ -4,13 +4,20 @@ import { createExecutor } from "../../src/index.ts";
 import { writeFolder } from "./project/write-folder.ts";
 
 const executor = createExecutor({ threads: 1 });
-afterAll(() => executor.close());
+const inProcess = createExecutor({ threads: 0 });
+afterAll(() => Promise.all([executor.close(), inProcess.close()]));
 
 /** The function is in a file outside this package, because Tutti's own functions are not checked. */
+async function load(value: string, fn: string) {
+  const text = `export function make() { const outer = ${value}; return { outer, fn: ${fn} }; }`;
+  const { make } = (await import(pathToFileURL(`${writeFolder({ "job.mjs": text })}/job.mjs`).href)) as {
+    make: () => { outer: unknown; fn: (key: number) => unknown };
+  };
+  return make();
+}
+
 async function run(value: string, fn: string) {
-  const folder = writeFolder({ "job.mjs": `export function make() { const outer = ${value}; return ${fn}; }` });
-  const { make } = (await import(pathToFileURL(`${folder}/job.mjs`).href)) as { make: () => (key: number) => unknown };
-  return await executor.map([0], make());
+  return await executor.map([0], (await load(value, fn)).fn);
 }
 
 test.each([
@@ -39,6 +46,8 @@ test.each([
   ["{}, groupOf = (key) => (outer[key] ??= [])", "async (key) => { groupOf(await key).push(key); }"],
   ["new (class { keys = []; add(key) { this.keys.push(key); } })()", "(key) => outer.add(key)"],
   ["[], handlers = { add: (key) => void outer.push(key) }", "(key) => handlers.add(key)"],
+  ["{ rows: 0 }, count = () => outer.rows++", "() => count()"],
+  ["{ rows: 0 }, count = () => outer.rows++", "(key) => { count(); return key; }"],
   ["new Set()", "(key) => { [key].forEach((one) => { if (!outer.has(one)) outer.add(one); }); }"],
 ])("a captured %s that is filled in vain is rejected: %s", async (value, fn) => {
   await expect(run(value, fn)).rejects.toThrow(/captured object outer.*accumulator/);
@@ -71,6 +80,34 @@ test.each([
   ["[]", "(key) => { const outer = []; outer.push(key); }"],
   ["['a', 'b']", "(key) => { const row = { key }; outer.reduce((at, name) => (at[name] ??= {}), row); return row; }"],
   ["{ isOn: true }", "(row) => { const target = outer.isOn && {}; if (target) target.row = row; return row; }"],
+  ["[0, 0]", "(key) => outer.fill(key)"],
+  ["{ id: 0 }, nextId = () => outer.id++", "(key) => ({ key, id: nextId() })"],
+  ["{ seed: 1 }, draw = () => (outer.seed = (outer.seed * 48271) % 2147483647)", "(key) => key + draw()"],
 ])("a captured %s that is read or not changed can be sent: %s", async (value, fn) => {
   expect(await run(value, fn)).toHaveLength(1);
+});
+
+test.each([
+  ["new Map([['a', []]])", "(key) => { outer.get('a').push(key); }"],
+  ["new Map([['a', [1, 2, 3, 4]]])", "() => outer.get('a').shift()"],
+  ["[{ sum: 0 }]", "(key) => { for (const one of outer) one.sum += key; }"],
+  ["[{ sum: 0 }]", "(key) => outer.forEach((one) => { one.sum += key; })"],
+  ["[{ sum: 0 }]", "(key) => { const first = outer.find(() => true); first.sum += key; return first.sum; }"],
+  ["Array.from({ length: 2000 }, () => ({ sum: 0 }))", "(key) => { outer.at(key).sum += key; }"],
+  ["new Map([['a', []]]), groupOf = (name) => outer.get(name)", "(key) => { groupOf('a').push(key); }"],
+  ["new Map([['a', []]]), add = (list, key) => { list.push(key); }", "(key) => add(outer.get('a'), key)"],
+  ["Buffer.alloc(4)", "(key) => outer.write('x', key)"],
+  ["Buffer.from('abcd')", "(key) => Buffer.from('x').copy(outer, key)"],
+])("in process, waiting calls all write to the program's %s: %s", async (value, text) => {
+  const [{ outer, fn }, expected] = [await load(value, text), await load(value, text)];
+  await Promise.all([1, 2, 3].map((key) => inProcess.submit(fn, key)));
+  for (const key of [1, 2, 3]) expected.fn(key);
+  expect(outer).toEqual(expected.outer);
+});
+
+test("in process, a call sees a small Buffer as it was at the call", async () => {
+  const { outer, fn } = await load("Buffer.from('abc')", "() => outer.toString()");
+  const result = inProcess.submit(fn, 0);
+  (outer as Buffer).fill("x");
+  expect(await result).toBe("abc");
 });

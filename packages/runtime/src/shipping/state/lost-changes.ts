@@ -2,7 +2,7 @@
 // meant for the program, but a thread changes its own copy. An object whose content affects a result or an effect, as
 // a memo does, is useful on a thread, too.
 import { isNativeText } from "../closure/capture/function-reader.ts";
-import type { NodeId } from "../closure/graph/graph.ts";
+import type { GraphNode, NodeId } from "../closure/graph/graph.ts";
 import { refuse } from "../closure/graph/refusal.ts";
 import { holdersOf, idOf, mentionedBy } from "../closure/graph/slots-of.ts";
 import { cachedByText } from "../closure/syntax/cached-by-text.ts";
@@ -39,12 +39,29 @@ export function checkWrites(live: LiveGraph): void {
   }
 }
 
+/** True if the functions change the captured object `id`, also through a local variable or a helper. */
+export function isChanged(live: LiveGraph, id: NodeId): boolean {
+  const { nodes } = live.graph;
+  const isReached = (node: GraphNode): boolean =>
+    node.kind === "function" && node.captures.some(([name, slot]) => idOf(slot) === id && mayWrite(node.source)(name));
+  if (!nodes.some(isReached)) return false;
+  const holders = holdersOf(nodes);
+  const leading = new Set(holders[id]);
+  for (const one of leading) for (const holder of holders[one]!) leading.add(holder);
+  return [...leading].some((one) => {
+    // A trace ends at its first use, so each function gets its own.
+    const { facts, call } = traceOf(live, new Set([id]), leading);
+    call(live.values[one], plainCall);
+    return facts.has("written") || facts.has("rearranged");
+  });
+}
+
 /** Tells from the text alone whether a function writes to a variable, or hands a part of it to other code. */
 const mayWrite = cachedByText((text) =>
   cachedByText((name) => {
     const trace: Trace = { facts: new Set(), isPlain: true, call: () => undefined };
     const result = new CallTrace(trace, text, new Map([[name, { value: undefined, relation: part }]])).run(plainCall);
-    return result === part || trace.facts.has("written") || trace.facts.has("passed");
+    return result === part || (["written", "rearranged", "passed"] as const).some((fact) => trace.facts.has(fact));
   }),
 );
 
@@ -78,14 +95,14 @@ function traceOf({ graph, values }: LiveGraph, parts: ReadonlySet<NodeId>, leadi
   const call: Trace["call"] = (fn, invocation) => {
     if (typeof fn !== "function" || trace.facts.has("used")) return undefined;
     const id = values.indexOf(fn);
-    const { args, isGuarded, receiver } = invocation;
+    const { args, isGuarded, isInner, receiver } = invocation;
     const isRelated = isGuarded || Math.max(receiver?.relation ?? unrelated, ...args) !== unrelated;
     if (!isRelated && !leading.has(id)) return unrelated;
     const node = graph.nodes[id];
     const text = node?.kind === "function" ? node.source : Function.prototype.toString.call(fn);
     const root = isNativeText(text) ? undefined : syntaxOf(text);
     if (root === undefined || (isRelated && functionOf(root) === undefined)) return undefined;
-    const key = [id, text, isGuarded, receiver?.relation, ...args].join();
+    const key = [id, text, isGuarded, isInner, receiver?.relation, ...args].join();
     if (results.has(key)) return results.get(key);
     if (results.set(key, unrelated).size > callsMax) return void trace.facts.add("used");
     const variables = new Map<string, Variable>(receiver && [["this", receiver]]);
@@ -98,7 +115,10 @@ function traceOf({ graph, values }: LiveGraph, parts: ReadonlySet<NodeId>, leadi
           : unrelated;
       variables.set(name, { value: values[at], relation, leadsThere: relation === unrelated && leading.has(at) });
     }
-    return results.set(key, new CallTrace(trace, text, variables).run(invocation)).get(key);
+    // A wrapper of a package, such as that of `mapValues`, only passes the result of the user's function on.
+    const isWrapper = node?.kind === "function" && describeUserFunction(node) === undefined;
+    const own: Trace = isWrapper ? { ...trace, call: (inner, one) => call(inner, { ...one, isInner: false }) } : trace;
+    return results.set(key, new CallTrace(own, text, variables).run(invocation)).get(key);
   };
   const contents = contentsOf(values[[...parts][0]!], valuesMax);
   const isData = (value: unknown): boolean => Object(value) !== value || isPlain(value) || value instanceof Date;

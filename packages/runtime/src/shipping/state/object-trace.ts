@@ -17,11 +17,21 @@ export const [unrelated, derived, part] = [0, 1, 2] as const;
  * Code is guarded if a value of the object decides whether it runs.
  *
  * - `written`: the object changes. `unguarded`: not only in guarded code. `accumulated`: not only as a memo does.
+ * - `rearranged`: a list within it is sorted or shortened.
  * - `used`: a related value or a guard affects more than the object and the log. `passed`: that value is a part.
  * - `logged`: a log line has a related value. `guardsLog`: a log line is guarded.
  * - `discarded`: the caller of a function ignores its result.
  */
-type Fact = "written" | "unguarded" | "accumulated" | "used" | "passed" | "logged" | "guardsLog" | "discarded";
+type Fact =
+  | "written"
+  | "rearranged"
+  | "unguarded"
+  | "accumulated"
+  | "used"
+  | "passed"
+  | "logged"
+  | "guardsLog"
+  | "discarded";
 
 export interface Variable {
   readonly value: unknown;
@@ -42,6 +52,8 @@ export interface Invocation {
   readonly args: readonly number[];
   readonly isGuarded: boolean;
   readonly receiver?: Variable | undefined;
+  /** True if the call is not the result of a short body. */
+  readonly isInner?: boolean;
 }
 
 const writingMethods = /^(?:push|unshift|splice|add|set|delete|clear|fill)$/;
@@ -72,13 +84,15 @@ export class CallTrace {
   }
 
   /** Returns the relation of the result. A loop may assign a variable after its use, so this repeats the visit. */
-  run({ args, isGuarded }: Invocation): number {
+  run({ args, isGuarded, isInner }: Invocation): number {
     const root = syntaxOf(this.#text)!;
     const fn = functionOf(root);
     this.#isGuarded = isGuarded;
+    // A helper such as `() => ids.next++` is written for its result.
+    const isTail = isInner !== true || !/^(?:Assignment|Update)Expression$/.test(fn?.body.type ?? "");
     for (;;) {
       this.#isStable = true;
-      const result = fn === undefined ? this.#visit(root) : this.#visitFunction(fn, args);
+      const result = fn === undefined ? this.#visit(root) : this.#visitFunction(fn, args, isTail);
       if (this.#isStable) return result;
     }
   }
@@ -165,7 +179,7 @@ export class CallTrace {
     return isChoice ? relation : weakened(relation);
   }
 
-  #visitFunction({ id, params, body }: FunctionSyntax, args: readonly number[]): number {
+  #visitFunction({ id, params, body }: FunctionSyntax, args: readonly number[], isTail: boolean = true): number {
     const outer = { result: this.#result, hasJumped: this.#hasJumped };
     this.#result = unrelated;
     for (const [index, one] of params.entries())
@@ -173,7 +187,7 @@ export class CallTrace {
         one,
         Math.max(this.#visit(one), ...args.slice(index, one.type === "RestElement" ? Infinity : index + 1)),
       );
-    const value = this.#visit(body, true);
+    const value = this.#visit(body, isTail);
     const result = body.type === "BlockStatement" ? this.#result : value;
     this.#result = outer.result;
     this.#hasJumped = outer.hasJumped;
@@ -220,9 +234,16 @@ export class CallTrace {
     const isData =
       /^(?:array|map|set|bytes)$/.test(kindOf(object)) || (object == null && held === part && this.#trace.isPlain);
     if (writingMethods.test(method) && (isData || this.#created.has(pathOf(receiver).join())))
-      return this.#write(receiver, held, { value, isStore: /^(?:set|delete|clear)$/.test(method), isTail });
+      return this.#write(receiver, held, {
+        value,
+        isStore: /^(?:set|delete|clear)$/.test(method),
+        isTail: isTail && method !== "fill",
+      });
     // These add nothing that the program could miss.
-    if (isData && held === part && /^(?:sort|reverse|pop|shift)$/.test(method)) return part;
+    if (isData && held === part && /^(?:sort|reverse|pop|shift)$/.test(method)) {
+      this.#trace.facts.add("rearranged");
+      return part;
+    }
     // Clients have `get` and `exec`, too.
     const isBuiltIn =
       isData ||
@@ -231,21 +252,24 @@ export class CallTrace {
       return method === "forEach"
         ? unrelated
         : Math.max(weakened(value), /^(?:get|at|find)$/.test(method) ? held : weakened(held));
-    const result = this.#invoke(callee, args, receiver && { value: object, relation: held });
+    const result = this.#invoke(callee, args, {
+      receiver: receiver && { value: object, relation: held },
+      isInner: !isTail,
+    });
     // `foreach` of dataset calls its function by this name.
     if (path !== "calledForEffect") return result;
     this.#trace.facts.add("discarded");
     return unrelated;
   }
 
-  #invoke(callee: AnyNode, args: readonly number[], receiver?: Variable): number {
+  #invoke(callee: AnyNode, args: readonly number[], site: Pick<Invocation, "receiver" | "isInner"> = {}): number {
     if ("params" in callee) return this.#visitFunction(callee, args);
     const path = pathOf(callee);
     if (pureCalls.test(path.join("."))) return weakened(Math.max(unrelated, ...args));
-    const result = this.#trace.call(this.#valueOf(callee), { args, receiver, isGuarded: this.#guard !== unrelated });
+    const result = this.#trace.call(this.#valueOf(callee), { ...site, args, isGuarded: this.#guard !== unrelated });
     if (result !== undefined) return result;
     const own =
-      receiver?.relation ?? (path.length > 0 ? (this.#relations.get(path[0]!) ?? unrelated) : this.#visit(callee));
+      site.receiver?.relation ?? (path.length > 0 ? (this.#relations.get(path[0]!) ?? unrelated) : this.#visit(callee));
     return this.#escape([own, ...args]);
   }
 

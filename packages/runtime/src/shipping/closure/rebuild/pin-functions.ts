@@ -7,6 +7,8 @@ import { RuntimeError } from "../../../runtime-error.ts";
 import { copyDeclared } from "../../effects/effect-search.ts";
 import { provesReading } from "../../effects/only-reads.ts";
 import { propertyOf } from "../../state/digest.ts";
+import { isChanged } from "../../state/lost-changes.ts";
+import type { LiveGraph } from "../../state/reach.ts";
 import { changesValue, usesOf, type Use } from "../../state/variable-uses.ts";
 import type { FunctionNode, GraphNode, NodeId } from "../graph/graph.ts";
 import { inspectingOnce, overrideInternals, threadInspector, type Inspection } from "../graph/inspector-session.ts";
@@ -50,6 +52,10 @@ export function pinFunctions(functions: readonly AnyFunction[], isInProcess: boo
       const clone = cloneOf(value);
       clones.set(value, clone);
       checks.set(id, () => isDeepStrictEqual(value, clone));
+    } else if (node.kind === "container" && node.body.kind === "view" && Buffer.isBuffer(value)) {
+      // The graph has a copy of a small Buffer, instead of the pool that it is cut from.
+      const memory = values[idOf(node.body.buffer)!] as ArrayBuffer;
+      if (memory !== value.buffer) checks.set(id, () => value.equals(new Uint8Array(memory)));
     } else if (node.kind === "container" && /^(?:object|array|map|set|date)$/.test(node.body.kind)) {
       const cells = cellsOf(value);
       checks.set(id, () => cellsOf(value).every((cell, at) => Object.is(cell, cells[at])));
@@ -71,7 +77,7 @@ export function pinFunctions(functions: readonly AnyFunction[], isInProcess: boo
         changed,
         restored,
         inspection,
-        kept: isInProcess ? writtenNodesOf(nodes, values) : new Set(),
+        kept: isInProcess ? writtenNodesOf(written, changed) : new Set(),
       });
     },
   };
@@ -131,7 +137,9 @@ function rebuild(
 }
 
 /** Returns the objects that the functions may write to. */
-function writtenNodesOf(nodes: readonly GraphNode[], values: readonly unknown[]): ReadonlySet<NodeId> {
+function writtenNodesOf(live: LiveGraph, changed: readonly NodeId[]): ReadonlySet<NodeId> {
+  const { values } = live;
+  const { nodes } = live.graph;
   const written = new Set<NodeId>();
   for (const node of nodes) {
     if (node.kind !== "function") continue;
@@ -140,12 +148,17 @@ function writtenNodesOf(nodes: readonly GraphNode[], values: readonly unknown[])
     for (const [name, slot] of node.captures)
       if (typeof slot === "object" && slot !== null && writes.some(({ root }) => root === name)) written.add(slot[0]);
   }
+  // An earlier call may have made the change, and this call must not continue on a copy.
+  const captured = nodes.flatMap((node) => (node.kind === "function" ? node.captures : []));
+  for (const id of changed.length === 0 ? [] : new Set(captured.flatMap(([, slot]) => idOf(slot) ?? [])))
+    if (nodes[id]!.kind !== "function" && !written.has(id) && isChanged(live, id)) written.add(id);
   for (const id of written)
     if (nodes[id]!.kind !== "function") for (const part of mentionedBy(nodes[id]!)) written.add(part);
   return written;
 }
 
 function mayWrite(use: Use, { captures }: FunctionNode, values: readonly unknown[]): boolean {
+  if (use.isFilled === true || /^(?:write|copyWithin)$/.test(use.path.at(-1) ?? "")) return true;
   const callee = use.passedTo?.callee;
   if (callee === undefined) return changesValue(use);
   const slot = captures.find(([name]) => name === callee.root)?.[1];
