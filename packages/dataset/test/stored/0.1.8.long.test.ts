@@ -4,7 +4,7 @@ import { startServer } from "@tutti/coord/server";
 import { connectCluster, startMaster, startWorker } from "@tutti/runtime/cluster";
 import { unpackStored } from "@tutti/testkit";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { createContext, struct, t } from "../../src/index.ts";
+import { coalesce, col, createContext, lit, struct, t } from "../../src/index.ts";
 import { stream } from "../../src/streaming/index.ts";
 import { packageFolder } from "../rdd/on-workers.ts";
 import { runOnce, type Loose } from "../streaming/streams.ts";
@@ -41,6 +41,16 @@ describe.each(["0.1.8.json", "0.1.10-as-0.1.8.json"])("%s", (sample) => {
     ["fill-keys", (rows) => rows.na.fill({ place: 0, day: "2024-01-01" }).groupBy("place", "day"), { "0": 2n, a: 1n }],
     // The stored query also had `na.fill({ level: "n/a" })`, which had no effect.
     ["fill-skipped", (rows) => rows.groupBy("level"), { null: 1n, 99: 1n, 7: 2n }],
+    // The stored query had `na.fill({ level: NaN, price: 1000 })`. The state describes both numbers, which became NULL.
+    [
+      "fill-too-large",
+      (rows) =>
+        rows
+          .withColumn("level", coalesce(col("level"), lit(NaN).tryCast(t.int)))
+          .withColumn("price", coalesce(col("price"), lit(1000).tryCast(t.decimal(4, 2))))
+          .groupBy("level", "price"),
+      { null: 1n, 99: 1n, 7: 2n },
+    ],
     ["fill-all", (rows) => rows.na.fill(-1).na.fill("none").groupBy("level", "place"), { "-1": 1n, 99: 1n, 7: 1n }],
     [
       "replace-fraction",
