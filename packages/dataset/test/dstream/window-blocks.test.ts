@@ -10,10 +10,12 @@ interface Trial<T> {
   readonly step: number;
   readonly valueOf: (batch: number) => T;
   readonly reduce: Reducer<T>;
+  /** True if `countByWindow` is compared, too. It depends on neither the values nor `reduce`. */
+  readonly isCounted?: boolean;
 }
 
 /** Compares each slide with a reduction of plain arrays from left to right, and restarts the stream once. */
-async function compareWindows<T>({ length, step, valueOf, reduce }: Trial<T>): Promise<void> {
+async function compareWindows<T>({ length, step, valueOf, reduce, isCounted = false }: Trial<T>): Promise<void> {
   const rowsOf = (batch: number) => (batch % 5 === 2 ? [] : [[`key ${batch % 3}`, valueOf(batch)] as [string, T]]);
   await using tutti = createContext({ threads: 0 });
   const checkpoint = scratchFolder();
@@ -25,18 +27,19 @@ async function compareWindows<T>({ length, step, valueOf, reduce }: Trial<T>): P
     const pairs = step === 1 ? rows : rows.window(step, step);
     const byKey = pairs.reduceByKeyAndWindow(reduce as never, length, step);
     const all = pairs.map(([, value]) => structuredClone(value)).reduceByWindow(reduce as never, length, step);
-    const counts = pairs.countByWindow(length, step);
+    const counts = isCounted ? pairs.countByWindow(length, step) : undefined;
     byKey.foreachRDD(async (rdd, batch) => {
       const batches = Array.from({ length }, (_, index) => batch + 1 - length + index).filter((one) => one >= 0);
       const reduced = (own: readonly [string, T][]) => own.map(([, value]) => value).reduce((a, b) => reduce(a, b));
       const groups = Map.groupBy(batches.flatMap(rowsOf), ([key]) => key);
       expect(new Map(await rdd.collect())).toEqual(new Map([...groups].map(([key, own]) => [key, reduced(own)])));
       expect(await (await all.rddOf(batch)).collect()).toEqual([reduced(batches.flatMap(rowsOf))]);
-      expect(await (await counts.rddOf(batch)).collect()).toEqual([batches.flatMap(rowsOf).length]);
+      if (counts !== undefined)
+        expect(await (await counts.rddOf(batch)).collect()).toEqual([batches.flatMap(rowsOf).length]);
       slideCount += 1;
       if (batch >= lastBatch) void ssc.stop();
     });
-    for (const stream of [all, counts]) stream.foreachRDD(() => undefined);
+    for (const stream of [all, counts]) stream?.foreachRDD(() => undefined);
     ssc.start();
     await ssc.finished;
   };
@@ -51,7 +54,7 @@ test.each([
   { length: 17, step: 1 },
   { length: 34, step: 2 },
 ])("a long reduced window has the rows of its batches in their order, also after a restart: %o", async (shape) => {
-  await compareWindows({ ...shape, valueOf: (batch) => batch, reduce: add });
+  await compareWindows({ ...shape, valueOf: (batch) => batch, reduce: add, isCounted: true });
   await compareWindows({ ...shape, valueOf: (batch) => batch, reduce: (_, right) => right });
   await compareWindows({ ...shape, valueOf: (batch) => [batch], reduce: (left, right) => (left.push(...right), left) });
 });

@@ -19,6 +19,8 @@ export interface Trial {
   readonly prng: Prng;
   readonly train: readonly Point[];
   readonly test: readonly Point[];
+  /** The results on the columns as they were drawn. */
+  readonly clean: readonly number[];
 }
 
 const range = <T>(length: number, at: (index: number) => T): T[] => Array.from({ length }, (_, index) => at(index));
@@ -27,7 +29,7 @@ const meanOf = (values: readonly number[]): number => values.reduce((a, b) => a 
 const units = [1e-9, 1e-5, 0.1, 3, 1e6, 1e9];
 
 /** Draws two useful features. They are multiples of 1/1024, so that they stay exact beside a timestamp. */
-export function drawTrial(tutti: Context, subject: Subject, seed: number): Trial {
+export function drawTrial(tutti: Context, subject: Subject, seed: number): Omit<Trial, "clean"> {
   const prng = createPrng(seed);
   const draw = (): number => Math.ceil(prng.nextUnit() * 1024) / 1024;
   const points = range(500, (at): Point => {
@@ -47,7 +49,10 @@ function rowOf({ x, y, w }: Point, layout: Layout): Record<string, unknown> {
 }
 
 /** Fits the subject, and returns its result for each test row. */
-async function predict({ tutti, subject, train, test }: Trial, layout: Layout = "columns"): Promise<number[]> {
+export async function predict(
+  { tutti, subject, train, test }: Omit<Trial, "clean">,
+  layout: Layout = "columns",
+): Promise<number[]> {
   const [first] = train as [Point];
   const features = layout === "columns" ? first.x.map((_, i) => `x${i}`) : ["v"];
   const estimator = subject.make({ features, label: "y", ...(first.w !== undefined && { weight: "w" }) });
@@ -66,7 +71,10 @@ function qualityOf(results: readonly number[], { subject, test }: Trial): number
   const labels = test.map(({ y }) => y);
   if (subject.task === "class" || subject.task === "clusters")
     return meanOf(labels.map((y, at) => Number(Math.round(results[at] as number) === y)));
-  const varianceOf = (values: readonly number[]): number => meanOf(values.map((v) => (v - meanOf(values)) ** 2));
+  const varianceOf = (values: readonly number[]): number => {
+    const mean = meanOf(values);
+    return meanOf(values.map((value) => (value - mean) ** 2));
+  };
   if (subject.task === "scaling")
     return 1 - varianceOf(results.map((v, at) => v / Math.SQRT2 - (labels[at] as number)));
   return 1 - meanOf(labels.map((y, at) => (y - (results[at] as number)) ** 2)) / varianceOf(labels);
@@ -83,8 +91,9 @@ function assertAlike(results: readonly number[], expected: readonly number[], { 
   assert.ok(distance <= distanceMax, `${what}: the results differ by ${distance}`);
 }
 
-async function assertQuality(untidy: Trial, clean: Trial, what: string, layout?: Layout): Promise<void> {
-  const [before, after] = [qualityOf(await predict(clean), clean), qualityOf(await predict(untidy, layout), clean)];
+async function assertQuality(untidy: Trial, trial: Trial, what: string, layout?: Layout): Promise<void> {
+  const before = qualityOf(trial.clean, trial);
+  const after = qualityOf(await predict(untidy, layout), trial);
   assert.ok(before > 0.7 && after > before - 0.1, `${what}: the quality is ${after} instead of ${before}`);
 }
 
@@ -134,7 +143,7 @@ export const laws: Readonly<Record<string, (trial: Trial) => Promise<void>>> = {
       ...point,
       x: rules.map(({ unit, offset }, i) => ((point.x[i] as number) + offset) * unit),
     }));
-    assertAlike(await predict(other), await predict(trial), trial, JSON.stringify(rules));
+    assertAlike(await predict(other), trial.clean, trial, JSON.stringify(rules));
   },
 
   async "other units of the label and the weights give the corresponding result"(trial) {
@@ -159,7 +168,7 @@ export const laws: Readonly<Record<string, (trial: Trial) => Promise<void>>> = {
       y,
       x: [a + offset, ...range(width - 2, () => 0), b],
     }));
-    assertAlike(await predict(long, layout), await predict(trial), trial, JSON.stringify({ width, offset, layout }));
+    assertAlike(await predict(long, layout), trial.clean, trial, JSON.stringify({ width, offset, layout }));
   },
 
   async "one huge label does not change how trees fit the other rows"(trial) {

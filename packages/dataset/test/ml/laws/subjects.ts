@@ -1,4 +1,5 @@
 // The estimators that read numbers, and what the mathematics promises for each.
+import { scaled } from "@tutti/testkit";
 import * as ml from "../../../src/ml/index.ts";
 
 export interface Subject {
@@ -90,6 +91,8 @@ export const subjects: readonly Subject[] = [
     make: (columns) =>
       ml.createPipeline(scaler({ features: columns.features }), ml.linearRegression({ ...columns, ridge: 0.1 })),
     ignores: "each",
+    // Scaled vectors are dense, so the time of the regression grows with the square of their width.
+    widthMax: scaled(512),
   })),
   {
     name: "pca",
