@@ -96,6 +96,9 @@ test.each([
   ["Array.from({ length: 2000 }, () => ({ sum: 0 }))", "(key) => { outer.at(key).sum += key; }"],
   ["new Map([['a', []]]), groupOf = (name) => outer.get(name)", "(key) => { groupOf('a').push(key); }"],
   ["new Map([['a', []]]), add = (list, key) => { list.push(key); }", "(key) => add(outer.get('a'), key)"],
+  ["[0, 1, 2, 3]", "(key) => { [outer[0], outer[key]] = [outer[key], outer[0]]; }"],
+  ["{ sum: 0 }", "(key) => { ({ sum: outer.sum = 0 } = { sum: outer.sum + key }); }"],
+  ["[{ a: 0, b: 1 }]", "(key) => { for (const one of outer) [one.a, one.b] = [one.b, one.a + key]; }"],
   ["Buffer.alloc(4)", "(key) => outer.write('x', key)"],
   ["Buffer.from('abcd')", "(key) => Buffer.from('x').copy(outer, key)"],
 ])("in process, waiting calls all write to the program's %s: %s", async (value, text) => {

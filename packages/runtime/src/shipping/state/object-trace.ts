@@ -5,7 +5,14 @@ import { kindOf } from "../../codec/value-kinds.ts";
 import { cachedByText } from "../closure/syntax/cached-by-text.ts";
 import { analyzeFunction } from "../closure/syntax/free-variables.ts";
 import { parseFunction } from "../closure/syntax/parse-function.ts";
-import { childrenOf, declaredBy, functionOf, keyOf, type FunctionSyntax } from "../closure/syntax/syntax-scope.ts";
+import {
+  childrenOf,
+  declaredBy,
+  functionOf,
+  keyOf,
+  targetsOf,
+  type FunctionSyntax,
+} from "../closure/syntax/syntax-scope.ts";
 import { isMethodOfData, isMethodOfText, isReadingName, iteratingNames } from "../effects/builtin-names.ts";
 import { propertyOf } from "./digest.ts";
 import { logCall } from "./variable-uses.ts";
@@ -17,7 +24,7 @@ export const [unrelated, derived, part] = [0, 1, 2] as const;
  * Code is guarded if a value of the object decides whether it runs.
  *
  * - `written`: the object changes. `unguarded`: not only in guarded code. `accumulated`: not only as a memo does.
- * - `rearranged`: a list within it is sorted or shortened.
+ * - `rearranged`: a list within it is sorted or shortened, or destructuring assigns to a part, as in a swap.
  * - `used`: a related value or a guard affects more than the object and the log. `passed`: that value is a part.
  * - `logged`: a log line has a related value. `guardsLog`: a log line is guarded.
  * - `discarded`: the caller of a function ignores its result.
@@ -198,6 +205,9 @@ export class CallTrace {
   #visitAssignment({ left, operator, right }: AssignmentExpression, isTail: boolean): number {
     const isLazy = /^(?:\?\?|\|\||&&)=$/.test(operator);
     const place = this.#visit(left);
+    for (const target of left.type.endsWith("Pattern") ? targetsOf(left) : [])
+      if (target.type === "MemberExpression" && this.#visit(target.object) === part)
+        this.#trace.facts.add("rearranged");
     return this.#guardedBy(isLazy ? place : unrelated, () => {
       const value = this.#visit(right);
       if (left.type === "Identifier" && analyzeFunction(this.#text)?.freeNames.has(left.name) === false)

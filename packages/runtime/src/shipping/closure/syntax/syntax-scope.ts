@@ -30,15 +30,19 @@ export function privateNamesOf({ body }: Class): Set<string> {
   );
 }
 
+/** Returns the variables and properties that a pattern declares or assigns. */
+export function targetsOf(pattern: AnyNode): readonly AnyNode[] {
+  if (pattern.type === "Property") return targetsOf(pattern.value);
+  if (pattern.type === "AssignmentPattern") return targetsOf(pattern.left);
+  if (pattern.type === "VariableDeclarator") return targetsOf(pattern.id);
+  return /Pattern$|^(?:RestElement|VariableDeclaration)$/.test(pattern.type)
+    ? childrenOf(pattern).flatMap(targetsOf)
+    : [pattern];
+}
+
 /** Returns the variables that a pattern declares or assigns. */
 export function declaredBy(pattern: AnyNode): readonly string[] {
-  if (pattern.type === "Identifier") return [pattern.name];
-  if (pattern.type === "Property") return declaredBy(pattern.value);
-  if (pattern.type === "AssignmentPattern") return declaredBy(pattern.left);
-  if (pattern.type === "VariableDeclarator") return declaredBy(pattern.id);
-  return /Pattern$|^(?:RestElement|VariableDeclaration)$/.test(pattern.type)
-    ? childrenOf(pattern).flatMap(declaredBy)
-    : [];
+  return targetsOf(pattern).flatMap((target) => (target.type === "Identifier" ? target.name : []));
 }
 
 /** Returns the names that `var` declares anywhere in a function, but not in the functions inside it. */
