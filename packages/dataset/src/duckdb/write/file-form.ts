@@ -196,8 +196,17 @@ function guarded(
   if (pattern === undefined) return { value: sql, name };
   const shown = new RegExp(pattern).test(name) ? `'${name}` : name;
   if (type.kind !== "string" || type === spelledNumberType) return { value: sql, name: shown };
-  const value = `CASE WHEN regexp_matches(${sql}, ${sqlText(pattern)}) THEN chr(39) || ${sql} ELSE ${sql} END`;
-  return { value, name: shown };
+  const isFormula = `(${mayStartFormula(sql)}) AND regexp_matches(${sql}, ${sqlText(pattern)})`;
+  return { value: `CASE WHEN ${isFormula} THEN chr(39) || ${sql} ELSE ${sql} END`, name: shown };
+}
+
+/**
+ * Returns a condition that is false if a string starts with an ASCII letter or a digit. Most cells then skip the
+ * pattern, which is slower. It compares bytes, so that no collation applies.
+ */
+function mayStartFormula(sql: string): string {
+  const bytes = `encode(${sql})`;
+  return `${bytes} < '0'::BLOB OR (${bytes} >= '='::BLOB AND ${bytes} < 'A'::BLOB) OR ${bytes} >= '{'::BLOB`;
 }
 
 const endings: Readonly<Record<FileFormat, string>> = {
