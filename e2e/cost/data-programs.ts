@@ -5,22 +5,8 @@ import { gzipSync } from "node:zlib";
 import type * as Dataset from "@tutti/dataset";
 import { jobs as loops } from "../../packages/dataset/bench/iterations/jobs.ts";
 import { jobs as batchJobs } from "../../packages/dataset/bench/rdd-jobs/jobs.ts";
+import { inContext } from "./in-context.ts";
 import type { Program } from "./run-program.ts";
-
-type Folders = Parameters<Program>[0];
-
-function inContext(
-  options: Dataset.ContextOptions,
-  run: (tutti: Dataset.Context, folders: Folders, dataset: typeof Dataset) => Promise<unknown>,
-): Program {
-  return async (folders) => {
-    const dataset = await import("@tutti/dataset");
-    const tutti = dataset.createContext(options);
-    const result = await run(tutti, folders, dataset);
-    await tutti.close();
-    return result;
-  };
-}
 
 export const writeSales: Program = inContext({}, async (tutti, { inputs }) => {
   await tutti

@@ -28,7 +28,10 @@ const differencesMin = { cpuMs: 50, peakMb: 10, heapMb: 3 } as const;
 type Figure = keyof typeof differencesMin;
 const figures = Object.keys(differencesMin) as readonly Figure[];
 
-const sources = ["e2e/cost/{run-program,*-programs}.ts", "packages/dataset/bench/{iterations,rdd-jobs}/jobs.ts"];
+const sources = [
+  "e2e/cost/{run-program,in-context,*-programs}.ts",
+  "packages/dataset/bench/{iterations,rdd-jobs}/jobs.ts",
+];
 
 const { values } = parseArgs({
   options: {

@@ -3,7 +3,10 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { setImmediate } from "node:timers/promises";
+import { copyPrograms } from "./copy-programs.ts";
+import { csvPrograms } from "./csv-programs.ts";
 import { dataPrograms, writeSales } from "./data-programs.ts";
+import { keyPrograms } from "./key-programs.ts";
 import { serverPrograms } from "./server-programs.ts";
 
 /** Imports its packages itself, closes all that it opens, and returns a result that is the same in each run. */
@@ -18,7 +21,13 @@ export interface Cost {
   readonly heapMb: number;
 }
 
-const programs: Readonly<Record<string, Program>> = { ...dataPrograms, ...serverPrograms };
+const programs: Readonly<Record<string, Program>> = {
+  ...dataPrograms,
+  ...keyPrograms,
+  ...csvPrograms,
+  ...copyPrograms,
+  ...serverPrograms,
+};
 
 async function measure(program: Program, inputs: string): Promise<Cost> {
   const scratch = mkdtempSync(path.join(tmpdir(), "tutti-cost-"));

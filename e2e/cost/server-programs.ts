@@ -62,6 +62,16 @@ const topicRecords: Program = async ({ scratch }) => {
   return count;
 };
 
+const singleSends: Program = async ({ scratch }) => {
+  const { openTopics } = await import("@tutti/topics");
+  const topics = await openTopics({ directory: path.join(scratch, "topics") });
+  const orders = await topics.openTopic("orders");
+  for (let id = 0; id < 2_000; id += 1) await orders.send({ value: `order ${id}` });
+  const end = orders.offsets()[0]?.end;
+  await topics.close();
+  return end;
+};
+
 const callsOnThreads: Program = async () => {
   const { createExecutor } = await import("@tutti/runtime");
   const executor = createExecutor({ threads: 2 });
@@ -90,6 +100,7 @@ export const serverPrograms: Readonly<Record<string, Program>> = {
   "coord: the lock of a directory": directoryLock,
   "consensus: commands on three replicas": typedReplicas,
   "topics: send and consume": topicRecords,
+  "topics: one send at a time": singleSends,
   "runtime: calls on threads": callsOnThreads,
   "runtime: calls on a worker": callsOnWorker,
 };
