@@ -5,7 +5,7 @@ import type * as Dataset from "@tutti/dataset";
 import { inContext } from "./in-context.ts";
 import type { Program } from "./run-program.ts";
 
-/** Runs queries on a file of 60 columns and 45 MB. The rows of a file below 32 MiB have cheaper keys. */
+/** Runs queries on a file of 60 columns and 45 MB. Above 32 MiB, the key of a row is a hash of all its columns. */
 function onWideFile(run: (rows: Dataset.DataFrame, dataset: typeof Dataset) => Promise<unknown>): Program {
   return inContext({}, (tutti, { scratch }, dataset) => {
     const line = (cell: (column: number) => string | number): string =>
