@@ -2,6 +2,7 @@ import { strict as assert } from "node:assert";
 import { cpSync, globSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import type { Tally } from "@tutti/testkit";
+import { root } from "../../scripts/release/published-packages.mjs";
 import { createProject } from "./project.ts";
 import { runProgram, warningsShownBy } from "./run-program.ts";
 import { packagesFor } from "./tarballs.ts";
@@ -30,7 +31,9 @@ export async function runExamples(
   folders: readonly string[],
   { tally, writes = false, isQuiet = false }: ExampleOptions,
 ): Promise<void> {
-  const project = createProject(packagesFor(folders));
+  // The libraries of an earlier release's example may have become incompatible with their own dependencies.
+  const presentFolders = folders.map((folder) => path.join(root, exampleTitle(folder)));
+  const project = createProject(packagesFor(presentFolders));
   for (const folder of folders) {
     const name = path.basename(folder);
     const cwd = path.join(project.folder, name);
