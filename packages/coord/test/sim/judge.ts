@@ -114,7 +114,8 @@ export class Judge {
     const at = `${request.type} of ${sessionId}/${asked.xid} at ${shown(zxid)}`;
     assert(outcome.errs.includes(err), `${at} returns ${outcome.errs.join(" or ")}, not ${err}`);
     const isRefused = err !== 0 || outcome.results?.some(({ errs }) => errs !== ok) === true;
-    if (!isRefused) {
+    // A renewed session closes the old one on a new connection, whose xids begin again. The tree rejects a second close.
+    if (!isRefused && request.type !== "closeSession") {
       const newest = this.#newest.get(sessionId) ?? 0;
       assert(asked.xid > newest, `${at} is applied once and in the order of its session, not after ${newest}`);
       this.#newest.set(sessionId, asked.xid);
