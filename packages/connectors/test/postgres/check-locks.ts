@@ -28,11 +28,12 @@ export async function checkLocks(trial: PostgresTrial): Promise<void> {
     ];
     for (const source of sources) {
       for (const mode of ["overwrite", "append"] as const) {
+        const target = { table: "watched", ...(mode === "append" && { upsertKey: ["id"] }) };
         const write = (sql: string): Promise<unknown> =>
           tutti.read
             .from(table(source))
             .write.mode(mode)
-            .to(beforeCommit(table({ table: "watched", upsertKey: ["id"] }), () => psql(sql)));
+            .to(beforeCommit(table(target), () => psql(sql)));
         for (const change of changes) await rejects(write(change), /write-failed.*conflict/, change);
         await write("SELECT FROM watched FOR UPDATE; VACUUM (FULL, FREEZE) watched");
       }
