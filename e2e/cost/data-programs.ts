@@ -148,6 +148,13 @@ const firstErrors: Program = inContext({}, async (tutti, { scratch }, { col }) =
   return (await errors.limit(20).collect()).length;
 });
 
+const firstFit: Program = inContext({}, async (tutti) => {
+  const { logisticRegression } = await import("@tutti/dataset/ml");
+  const rows = tutti.sparkSql("SELECT id % 97 AS a, id % 89 AS b, id % 97 + id % 7 > 50 AS isHigh FROM range(200000)");
+  const model = await logisticRegression({ features: ["a", "b"], label: "isHigh" }).fit(rows as never);
+  return Math.round(100 * model.predict({ a: 48, b: 3 }).probability);
+});
+
 export const dataPrograms: Readonly<Record<string, Program>> = {
   "capture: many lists": manyLists,
   "capture: a large table in a single job": oneLookup,
@@ -185,6 +192,7 @@ export const dataPrograms: Readonly<Record<string, Program>> = {
   "frame: a shared step": onSales(twoDaysOfTotals),
   "frame: a shared step in stages": onSales(twoDaysOfTotals, { threads: 2, partitionedPlans: "always" }),
   "stream: counts with a checkpoint": streamedCounts,
+  "ML: the first fit of a process": firstFit,
   "Delta: upserts": deltaUpserts,
   "top rows: ten of a wide table": onOrders((orders, _, { col }) => orders.orderBy(col("amount").desc()).limit(10)),
   "top rows: the newest ten, in SQL with a condition": onOrders(

@@ -124,7 +124,7 @@ export class FunctionReader {
     if (!script.places.has(key)) script.places.set(key, placeOf(text, script, location));
     const recurs = earlier === true;
     // The proof parses the file, so only a function that recurs gets it.
-    const isKept = recurs && captures.every((one) => isFinalVariable(one, script, internals.scopes));
+    const isKept = recurs && captures.every((one) => isFinalVariable(one, script, internals));
     // The program may define such a global later.
     const lacksGlobal = [...analysis.freeNames.keys()].some(
       (name) => !isStandardGlobal(name) && captures.every(([one]) => one !== name),
@@ -204,6 +204,9 @@ function mayAssign(script: Script, name: string, internals: FunctionInternals): 
 /** A larger file takes longer to parse than its functions take to read. */
 const provedUnitsMax = 500_000;
 
+/** The same for Tutti's own files, whose functions recur only a few times in a job, such as the fit of a model. */
+const ownProvedUnitsMax = 100_000;
+
 /**
  * True if a name keeps meaning the same import. A parameter may have the name of a required module, and hold that
  * module by chance. That is harmless only if the function `recurs`, because the reading of a new one stands for all
@@ -220,12 +223,13 @@ function isFixedImport([name, captured]: readonly [string, Captured], script: Sc
 function isFinalVariable(
   [name, captured]: readonly [string, Captured],
   script: Script,
-  scopes: readonly LiveScope[],
+  internals: FunctionInternals,
 ): boolean {
   if (captured.kind === "loader") return true;
   if (script.source === "" || script.source.length > provedUnitsMax || script.url === "") return false;
+  if (script.source.length > ownProvedUnitsMax && authorOf(internals) === "tutti") return false;
   // Another file can assign a global or its own export. A variable without a value may not be initialized yet.
-  const { description = "Global" } = scopes.find((one) => hasName(one, name)) ?? {};
+  const { description = "Global" } = internals.scopes.find((one) => hasName(one, name)) ?? {};
   if (/^(?:Global|Script)$/.test(description) || captured.value === undefined) return false;
   const isImported =
     captured.kind === "import" ? !isBuiltin(captured.imported.module.specifier) : script.copiedBindings.has(name);
