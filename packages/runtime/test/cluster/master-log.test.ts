@@ -1,3 +1,4 @@
+import { readFileSync } from "node:fs";
 import { connect, type Session } from "@tutti/coord";
 import { createElection, type Lease } from "@tutti/coord/recipes";
 import { startServer, type CoordServer } from "@tutti/coord/server";
@@ -95,6 +96,15 @@ describe("the seal of the log", () => {
     await session.create("/log/r0000000000", data);
     expect(await jobsOf(other)).toEqual(jobs);
     expect(jobs.map((job) => job.body)).toEqual([body]);
+  });
+
+  test("the approval of a job and the expiry of a name that release 0.2.0 has stored still count", async () => {
+    const sample = readFileSync(new URL("../stored/approved-and-expired.json", import.meta.url), "utf8");
+    for (const data of Object.values(JSON.parse(sample) as Record<string, string>))
+      await addNode(Buffer.from(data, "base64"));
+    const { jobs, names } = (await openMasterLog(session, "/log", { lease, seal })).state;
+    expect([...jobs.values()].map((job) => job.body?.isHeld)).toEqual([false, true]);
+    expect([...names]).toEqual([["new", { usedAtMs: 2, receipts: new Map([["w1", "receipt of new"]]) }]]);
   });
 
   test("a job without a seal is held, whatever its records say, and stays held under the seal", async () => {
