@@ -9,8 +9,8 @@ export async function checkConcurrency({ tutti, table, sql, check }: MysqlTrial)
     "overwrites and upserts of their own table lose no change of each other or of another client",
     async () => {
       await sql("CREATE TABLE ledger (id int PRIMARY KEY, n int); INSERT INTO ledger VALUES (0, 0)");
-      const ledger = table({ table: "ledger", upsertKey: ["id"] });
       const raise = async (mode: "append" | "overwrite"): Promise<unknown> => {
+        const ledger = table({ table: "ledger", ...(mode === "append" && { upsertKey: ["id"] }) });
         const raised = tutti.read.from(ledger).withColumn("n", expr("if(id = 0, n + 1, n)"));
         return await raised.write
           .mode(mode)
