@@ -31,7 +31,7 @@ export function visitsOf(frame: Loose, isReference: boolean): Loose {
 /** Numbers the groups with an even count, and those with an odd one. The state has no timeout. */
 export function numbersOf(counts: Loose, isReference: boolean): Loose {
   const kinds = counts.select((c: Loose) => c.count.mod(2).as("kind"));
-  if (isReference) return kinds.selectExpr("kind", "row_number() OVER (PARTITION BY kind ORDER BY kind) AS n");
+  if (isReference) return kinds.selectExpr("kind", "bigint(row_number() OVER (PARTITION BY kind ORDER BY kind)) AS n");
   const update = ({ key, rows, state }: Loose): Loose => {
     const first: bigint = (state?.last ?? 0n) + 1n;
     const numbered = rows.map((_: unknown, index: number) => ({ kind: key.kind, n: first + BigInt(index) }));
