@@ -141,12 +141,15 @@ test("an item that its codec rejects can still be ended", async () => {
 test("a long queue is not listed for each item, and keeps its order while others put and take", async () => {
   const waiting = Array.from({ length: 150 }, (_, index) => `${index}`);
   const { world, session, jobs } = await openQueues(...waiting);
-  const other = createQueue(await world.session(), "/jobs", { codec: text });
+  const otherSession = await world.session();
+  const other = createQueue(otherSession, "/jobs", { codec: text });
   const children = vi.spyOn(session, "children");
   for (let round = 0; round < 60; round += 1) {
     const isUrgent = round % 3 === 0;
     await other.put(`new ${round}`, { priority: isUrgent ? 1 : 100 });
     waiting.splice(isUrgent ? 0 : waiting.length, 0, `new ${round}`);
+    // In an ensemble, the server of one session may not have applied the writes of the other yet.
+    await Promise.all([session.sync("/jobs"), otherSession.sync("/jobs")]);
     const item = await (round % 7 === 6 ? other : jobs).take();
     expect(item.data).toBe(waiting.shift());
     await item.done();
