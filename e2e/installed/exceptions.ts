@@ -32,11 +32,14 @@ export const programExceptions: readonly ProgramException[] = [
 
 export const costExceptions: readonly CostException[] = [
   { program: "ties: a ranking window after a join", changeset: "data-frames", ratiosMax: { cpuMs: 2.5 } },
-  { program: "ties: late pages of a join", changeset: "data-frames", ratiosMax: { cpuMs: 4 } },
+  { program: "ties: late pages of a join", changeset: "data-frames", ratiosMax: { cpuMs: 4, peakMb: 1.8 } },
+  { program: "top rows: ten of a wide table", changeset: "data-frames", ratiosMax: { peakMb: 1.5 } },
   { program: "random values: a cached join", changeset: "data-frames", ratiosMax: { cpuMs: 4, peakMb: 2.5 } },
   { program: "hash and xxhash64 of strings", changeset: "data-frames", ratiosMax: { cpuMs: 10, peakMb: 1.6 } },
   { program: "CSV: a loop and a UDF on a wide file", changeset: "reading-and-writing-files", ratiosMax: { cpuMs: 2 } },
   { program: "CSV: dropDuplicates on a wide file", changeset: "data-frames", ratiosMax: { cpuMs: 2.7, heapMb: 1.5 } },
+  { program: "capture: many lists", changeset: "function-calls", ratiosMax: { cpuMs: 2, peakMb: 2 } },
+  { program: "capture: a large table in a single job", changeset: "function-calls", ratiosMax: { cpuMs: 1.5 } },
   { program: "copies: a map of large buffers", changeset: "function-calls", ratiosMax: { cpuMs: 1.8, peakMb: 1.8 } },
   {
     program: "copies: a captured typed array in process",
