@@ -98,9 +98,10 @@ async function compareStarts(kafka: KafkaCluster): Promise<string> {
 export const benchmark: Benchmark = {
   name: "topics",
   open: async () => {
+    // A missing tool must fail before Kafka starts, which would outlive this process.
+    const drivers = openDrivers();
     const kafka = await startApache();
     const starts = await compareStarts(kafka);
-    const drivers = openDrivers();
     const plain = await startOurs(["--no-sync"]);
     const synced = await startOurs([]);
     const pairs = [plain, synced].map((one) => ({
