@@ -21,7 +21,7 @@ export async function drawMap(airports: readonly RankedAirport[], file: string):
   const values = airports.map((one) => ({ ...one, name: one.rank >= namedRankMin ? one.iata : "" }));
   const longitude = { field: "longitude", type: "quantitative" } as const;
   const latitude = { field: "latitude", type: "quantitative" } as const;
-  const size = { field: "rank", type: "quantitative", title: "Rank", scale: { range: [0, 900] } } as const;
+  const size = { field: "rank", type: "quantitative" as const, title: "Rank", scale: { range: [0, 900] } };
   const spec: TopLevelSpec = {
     title: "Airports of the United States by PageRank",
     width: 800,
