@@ -33,9 +33,9 @@ const phases = {
   commit: { event: "taskFinished", stage: 1, count: 4 },
 } as const;
 
-/** A sort samples its keys and chooses its bounds in two stages before those of the phases. */
+/** A sort keeps its input, samples its keys and chooses its bounds in three stages before those of the phases. */
 function stageOf({ job, phase }: Blow): number {
-  return phases[phase].stage + (job === "sort" ? 2 : 0);
+  return phases[phase].stage + (job === "sort" ? 3 : 0);
 }
 
 interface Blow {
@@ -87,10 +87,15 @@ async function count(tutti: ReturnType<typeof createContext>, output: string): P
 /** Sorts by random keys, so that a repeated task sends its rows to other readers. Returns the saved lines. */
 async function sort(tutti: ReturnType<typeof createContext>, output: string): Promise<string[]> {
   const slowly = (rows: readonly number[]): Promise<readonly number[]> => delay(150, rows);
+  const slowRandom = (): number => {
+    // Makes each map task long enough to be interrupted.
+    for (let round = 0; round < 10_000; round += 1) Math.random();
+    return Math.random();
+  };
   await tutti
     .range(words.length, { partitionCount: mapTasks })
     .mapPartitions(slowly)
-    .sortBy(() => Math.random(), { partitionCount: reduceTasks })
+    .sortBy(slowRandom, { partitionCount: reduceTasks })
     .mapPartitions(slowly)
     .saveAsTextFile(output);
   return savedLines(output);
