@@ -4,7 +4,7 @@ export const newerNodeTests: readonly string[] = [
   "packages/topics/test/remote/connect.long.test.ts",
   "packages/dataset/test/files/http/http-download.test.ts",
   "packages/dataset/test/files/hdfs/hdfs.long.test.ts",
-  "packages/topics/test/client/changed-topics.test.ts",
+  "packages/topics/test/client/changed-topics.long.test.ts",
   "packages/topics/test/client/codecs.test.ts",
   "packages/topics/test/client/untyped-calls.test.ts",
   "packages/topics/test/security/acls.test.ts",

@@ -203,7 +203,9 @@ const evidence: Readonly<Record<string, readonly [Evidence, ...Evidence[]]>> = {
   // Topics
   "The records of a partition keep the order": [contract("record", "stored once, in the order of the calls")],
   "A retry of the client": [topics("remote/connect.long", "stored once although requests and responses are lost")],
-  "An acknowledged record survives a killed process": [topics("kills/kills", "loses nothing that was acknowledged")],
+  "An acknowledged record survives a killed process": [
+    topics("kills/kills.long", "lose nothing that was acknowledged"),
+  ],
   "It survives a power cut": [
     topics("sim/simulation.long", "power cuts and full disks lose nothing"),
     topics("sim/simulation.long", "while machines, disks and the network fail"),
@@ -216,7 +218,7 @@ const evidence: Readonly<Record<string, readonly [Evidence, ...Evidence[]]>> = {
   "Readers see all records of a transaction": [
     topics("client/topics", "a transaction appears as a whole, or not at all"),
     contract("record", "a transaction appears as a whole when it resolves"),
-    topics("sim/workload", "while transactions, compaction and consumers meet power cuts"),
+    topics("sim/workload.long", "while transactions, compaction and consumers meet power cuts"),
   ],
   "With `commitRecord`": [
     contract("group", "each input has its effect once"),
