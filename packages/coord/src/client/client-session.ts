@@ -1,4 +1,4 @@
-import { copyBytes, messageOf, showValue } from "@tutti/stdx";
+import { messageOf, showValue } from "@tutti/stdx";
 import { checkMethods } from "../call-checks.ts";
 import { CoordError } from "../coord-error.ts";
 import { specialPaths } from "../core/tree/zookeeper-path.ts";
@@ -14,6 +14,7 @@ import { asMaybeApplied, withWrites } from "./calls/call-writes.ts";
 import { validatePath, withChroot, withoutChroot } from "./session/client-path.ts";
 import { checkCodec } from "./session/check-codec.ts";
 import type { DataCodec } from "./session/codecs.ts";
+import { copyData } from "./calls/copy-data.ts";
 import { createOrSet, createWithParents, ensurePath, update } from "./calls/composite-calls.ts";
 import { flagsOf } from "./session/create-mode.ts";
 import { deleteRecursive } from "./calls/delete-recursive.ts";
@@ -109,8 +110,8 @@ export class ClientSession implements Session {
         ...rest
       } = checked("session.create", options, protectedCreateNames);
       return parents
-        ? createWithParents(inheritBackground(this), path, data, { ...rest, isProtected })
-        : createProtected(inheritBackground(this), path, data, rest);
+        ? createWithParents(inheritBackground(this), path, copyData(data), { ...rest, isProtected })
+        : createProtected(inheritBackground(this), path, copyData(data), rest);
     }
     checkCall("session.create", options, protectedCreateNames);
     const { type, ...op } = this.#createOp(path, data, options);
@@ -278,7 +279,8 @@ export class ClientSession implements Session {
   }
 
   createOrSet(path: string, data: Data, options: CreateOptions = {}): Promise<void> {
-    return createOrSet(inheritBackground(this), path, data, checked("session.createOrSet", options, createNames));
+    const given = checked("session.createOrSet", options, createNames);
+    return createOrSet(inheritBackground(this), path, copyData(data), given);
   }
 
   update(path: string, change: (node: NodeData) => Data | Promise<Data>, options?: CallOptions): Promise<Stat> {
@@ -329,7 +331,8 @@ export class ClientSession implements Session {
   }
 
   #bytes(data: Data, path: string, operation: string): Uint8Array | null {
-    const bytes = typeof data === "string" ? encoder.encode(data) : data;
+    const copy = copyData(data);
+    const bytes = typeof copy === "string" ? encoder.encode(copy) : copy;
     if (bytes !== null && !(bytes instanceof Uint8Array)) {
       const message = `${operation} ${path}: data must be a string, a Uint8Array or null, got ${typeof data}`;
       throw new CoordError("invalid-options", message, { path, operation });
@@ -338,7 +341,7 @@ export class ClientSession implements Session {
       const message = `${operation} ${path}: data of ${bytes.length} bytes exceeds the limit of ${this.#dataBytesMax}`;
       throw new CoordError("data-too-large", message, { path, operation });
     }
-    return bytes !== null && bytes === data && this.#wire.defersWrites ? copyBytes(bytes) : bytes;
+    return bytes;
   }
 
   async #do<K extends RequestType>(type: K, body: RequestBodies[K], options?: CallOptions): Promise<ResponseBodies[K]> {

@@ -31,6 +31,16 @@ describe.each([
     },
   );
 
+  test("keeps the order of concurrent puts while another client creates its nodes", async () => {
+    const { session, other, link } = await openScriptedWorld();
+    const isSecondLook = (request: string) => request === "exists /q/entries" && link.count(request) === 2;
+    link.on(isSecondLook, () => other.ensurePath("/q/entries"));
+    const queue = create(session, "/q");
+    await Promise.all(["a", "b", "c"].map((data) => queue.put(data)));
+    const items = [await queue.take(), await queue.take(), await queue.take()];
+    expect(items.map(({ data }) => text.decode(data))).toEqual(["a", "b", "c"]);
+  });
+
   test("serves the waiters of a session in order, each when its item is due, and does not poll", async () => {
     const { session, link, advance } = await openScriptedWorld();
     const queue = create(session, "/q");

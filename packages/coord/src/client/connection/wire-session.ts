@@ -169,11 +169,6 @@ export class WireSession {
     return this.#life.lastZxid;
   }
 
-  /** True if a write may be encoded after its call has returned, although the session is connected. */
-  get defersWrites(): boolean {
-    return this.directory !== undefined;
-  }
-
   /** See `ConnectionLife`. */
   get isOverdue(): boolean {
     return this.#life.isOverdue;

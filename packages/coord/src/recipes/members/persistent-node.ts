@@ -5,6 +5,7 @@ import { asMaybeApplied, type CallWrites } from "../../client/calls/call-writes.
 import { whenWritable } from "../../client/calls/when-writable.ts";
 import { isFinal } from "../../core/client/session-state.ts";
 import type { CallOptions, Data, Session } from "../../client/session/session.ts";
+import { copyData } from "../../client/calls/copy-data.ts";
 import { CoordError } from "../../coord-error.ts";
 import { parentOf } from "../../core/tree/zookeeper-path.ts";
 import { abortOf, checkSession, hasCode, waitWithin, withLimits } from "../shared/recipe-options.ts";
@@ -98,7 +99,7 @@ export function keepNodeAlive(
   { takeOver = false, onTaken = () => takeOver }: KeptNodeOptions,
 ): PersistentNode {
   const stop = new AbortController();
-  let content = data;
+  let content = copyData(data);
   const mutex = createMutex();
   const { promise: ready, resolve, reject } = Promise.withResolvers<void>();
   ready.catch(() => undefined);
@@ -129,11 +130,12 @@ export function keepNodeAlive(
     path,
     ready,
     stopped,
-    set: (next, limits = {}) =>
+    set: (given, limits = {}) =>
       withLimits(
         checked("persistentNode.set", limits),
         { what: `set ${path}`, session, isWrite: true },
         async (signal, writes) => {
+          const next = copyData(given);
           content = next;
           try {
             await ready;

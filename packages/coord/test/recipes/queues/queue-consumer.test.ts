@@ -12,9 +12,7 @@ async function openQueues(...items: readonly string[]) {
   const session = await world.session();
   const jobs = createQueue(session, "/jobs", { codec: text });
   const dead = createQueue(session, "/dead", { codec: text });
-  // Concurrent puts keep their order only once the nodes of the queue exist.
-  for (const item of items.slice(0, 1)) await jobs.put(item);
-  await Promise.all(items.slice(1).map((item) => jobs.put(item)));
+  await Promise.all(items.map((item) => jobs.put(item)));
   const failures: string[] = [];
   const onFailure = ({ bytes, attempt, outcome }: ItemFailure) =>
     void failures.push(`${Buffer.from(bytes).toString()} ${attempt} ${outcome}`);
