@@ -102,7 +102,8 @@ test.each([
   ["Buffer.alloc(4)", "(key) => outer.write('x', key)"],
   ["Buffer.from('abcd')", "(key) => Buffer.from('x').copy(outer, key)"],
 ])("in process, waiting calls all write to the program's %s: %s", async (value, text) => {
-  const [{ outer, fn }, expected] = [await load(value, text), await load(value, text)];
+  const { outer, fn } = await load(value, text);
+  const expected = await load(value, text);
   await Promise.all([1, 2, 3].map((key) => inProcess.submit(fn, key)));
   for (const key of [1, 2, 3]) expected.fn(key);
   expect(outer).toEqual(expected.outer);
