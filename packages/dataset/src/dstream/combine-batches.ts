@@ -30,7 +30,8 @@ export function windowOf(graph: StreamGraph, parent: StreamNode, call: WindowCal
     const parts = graph.mayCopy ? await blocks?.partsOf(slots, first, batch) : undefined;
     return graph.tutti.union(parts ?? slots.map(([, rdd]) => rdd));
   };
-  return graph.add({ kind: "window", shape }, { parents: [parent], slide: shape.slide, compute, ...pastOf(graph) });
+  const memory: Memory = { kind: "window", shape, reducedBy: call.merge === undefined ? null : call.name };
+  return graph.add(memory, { parents: [parent], slide: shape.slide, compute, ...pastOf(graph) });
 }
 
 function shapeOf(graph: StreamGraph, parent: StreamNode, { name, lengthMs, slideMs }: WindowCall): WindowShape {

@@ -13,7 +13,8 @@ import { StreamNode, type NodeParts, type WindowShape } from "./stream-node.ts";
 export type Memory =
   | { readonly kind: "source"; readonly reader: SourceReader }
   | { readonly kind: "queue" }
-  | { readonly kind: "window"; readonly shape: WindowShape }
+  /** `reducedBy` names the call that reduces each batch before the window keeps it. null: it keeps whole rows. */
+  | { readonly kind: "window"; readonly shape: WindowShape; readonly reducedBy: string | null }
   | { readonly kind: "state"; pairs: readonly StatePair[] };
 
 export interface Output {

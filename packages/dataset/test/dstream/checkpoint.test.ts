@@ -194,12 +194,37 @@ test("a deploy in which two states have changed places is rejected", async () =>
   expect(warnings).toEqual([]);
 });
 
-test("a deploy that changes the rows of a window continues", async () => {
+const windowCalls = {
+  window: (lines: DStream<string>) => lines.window(3e6).count(),
+  countByWindow: (lines: DStream<string>) => lines.countByWindow(3e6),
+  countByValueAndWindow: (lines: DStream<string>) => lines.countByValueAndWindow(3e6),
+  reduceByWindow: (lines: DStream<string>) => lines.reduceByWindow((left, right) => (left > right ? left : right), 3e6),
+};
+
+/** Runs one batch of two lines, and returns a function that runs the next batch with any call. */
+async function storeWindow(name: keyof typeof windowCalls) {
   const { input, checkpoint, add } = await openFolder();
-  await add("a");
-  await runBatch(checkpoint, (ssc) => ssc.textFileStream(input).countByWindow(3e6));
-  const deploy = () => runBatch(checkpoint, (ssc) => ssc.textFileStream(input).window(3e6).count());
-  expect((await deploy())?.[0]).toBe(1);
+  for (const line of ["a", "b"]) await add(line);
+  const deploy = (next: typeof name) => runBatch(checkpoint, (ssc) => windowCalls[next](ssc.textFileStream(input)));
+  await deploy(name);
+  return deploy;
+}
+
+test.each([
+  ["window", "countByWindow"],
+  ["window", "countByValueAndWindow"],
+  ["countByWindow", "window"],
+  ["countByValueAndWindow", "countByWindow"],
+  ["reduceByWindow", "window"],
+] as const)("a deploy that turns %s into %s is rejected, because the stored rows do not fit", async (before, after) => {
+  const deploy = await storeWindow(before);
+  await expect(deploy(after)).rejects.toMatchObject({ code: "schema-mismatch" });
+  expect((await deploy(before))[0]).toBe(1);
+});
+
+test("a deploy that reduces the stored rows of a window continues", async () => {
+  const deploy = await storeWindow("window");
+  expect(await deploy("reduceByWindow")).toEqual([1, "b"]);
 });
 
 test("a file with invalid UTF-8 is read, beside the other files of its batch", async () => {

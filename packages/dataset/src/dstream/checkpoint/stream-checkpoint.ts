@@ -21,6 +21,7 @@ import { checkProgram, describeProgram, type Program } from "./describe-program.
 import { checkFunctions, digestsOf } from "./function-digests.ts";
 import { missingFile, readRecord, RecordLog, recordText } from "./record-log.ts";
 import { StoredMemories, type StoredMemory } from "./stored-memories.ts";
+import { checkWindowForms, windowFormsOf, type WindowForms } from "./window-forms.ts";
 import { closeEntries, createPrivately } from "../../files/file-modes.ts";
 
 interface Metadata extends Program {
@@ -40,6 +41,8 @@ interface Commit {
   readonly memories: readonly StoredMemory[];
   /** For each memory, a digest of the functions that have computed its rows. Release 0.1.9 stores none. */
   readonly digests?: readonly string[];
+  /** Releases before 0.2.0 store none. */
+  readonly windowForms?: WindowForms;
 }
 
 interface Logs {
@@ -55,6 +58,7 @@ export class StreamCheckpoint {
   readonly #readers: readonly SourceReader[];
   readonly #memories: StoredMemories;
   readonly #digests: readonly string[];
+  readonly #windowForms: WindowForms;
   #offsetBatches: readonly (number | null)[] = [];
 
   private constructor(
@@ -66,6 +70,7 @@ export class StreamCheckpoint {
     this.#lease = parts.lease;
     this.#logs = parts.logs;
     this.#digests = digestsOf(graph);
+    this.#windowForms = windowFormsOf(graph);
     this.#readers = graph.neededReaders;
     this.#memories = new StoredMemories(graph, entryName(parts.directory, "rows"));
   }
@@ -112,6 +117,7 @@ export class StreamCheckpoint {
     const commit = finished === -1 ? undefined : await commits.read(finished);
     if (commit?.digests !== undefined)
       checkFunctions(this.#directory, { stored: commit.digests, present: this.#digests });
+    if (commit?.windowForms !== undefined) checkWindowForms(this.#directory, commit.windowForms, this.#windowForms);
     const interrupted = started > finished ? await offsets.read(started) : undefined;
     this.#offsetBatches = commit?.offsetBatches ?? [];
     const committed: (readonly unknown[])[] = [];
@@ -149,7 +155,7 @@ export class StreamCheckpoint {
       source.isReplayable && steps.length > 0 ? batch : (this.#offsetBatches[index] ?? null),
     );
     const memories = await this.#memories.store(batch);
-    await commits.add(batch, { offsetBatches, memories, digests: this.#digests });
+    await commits.add(batch, { offsetBatches, memories, digests: this.#digests, windowForms: this.#windowForms });
     this.#offsetBatches = offsetBatches;
     await Promise.all([
       commits.keepOnly([batch]),
