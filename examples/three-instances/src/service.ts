@@ -35,8 +35,14 @@ const schedule = startSchedule(session, "/schedules/report", {
   id,
   intervalMs: 200,
   missed: "all",
-  // The guard fails if another instance has taken over.
-  run: ({ time, check }) => session.transaction().guard(check).create(`/reports/${time.getTime()}`, id).commit(),
+  // A kill can interrupt a run. The next instance then repeats it, so the report may exist already.
+  interrupted: "repeat",
+  async run({ time, check }) {
+    const report = `/reports/${time.getTime()}`;
+    if ((await session.exists(report)) !== undefined) return;
+    // The guard fails if another instance has taken over.
+    await session.transaction().guard(check).create(report, id).commit();
+  },
 });
 
 respond = async (request) => {
