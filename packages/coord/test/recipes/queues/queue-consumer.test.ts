@@ -2,6 +2,7 @@ import { collectWarnings } from "@tutti/testkit";
 import { expect, test, vi } from "vitest";
 import { json, text } from "../../../src/index.ts";
 import { createQueue, type ItemFailure } from "../../../src/recipes/index.ts";
+import { isOldTarget } from "../../interop/target.ts";
 import { aborted, codeOf, World } from "../world.ts";
 
 const often = { interval: 2 };
@@ -154,5 +155,6 @@ test("a long queue is not listed for each item, and keeps its order while others
     expect(item.data).toBe(waiting.shift());
     await item.done();
   }
-  expect(children.mock.calls.filter(([path]) => path === "/jobs/entries").length).toBeLessThan(10);
+  // ZooKeeper 3.5 has no persistent watches, so there the client lists the entries after each change.
+  if (!isOldTarget) expect(children.mock.calls.filter(([path]) => path === "/jobs/entries").length).toBeLessThan(10);
 });
