@@ -134,7 +134,7 @@ async function withTraits(file: ListedFile, { copies, signal }: TableFileTools):
   // An error names the file that the engine has read.
   for (const trait of copies.traitsOf({ ...file, path: file.source })) copies.learn(file.path, trait);
   const isRepaired = file.format.isPermissive === true && copies.traitsOf(file).has("invalidUtf8");
-  const copy = isRepaired ? await copies.copyOf(file, { encoding: "utf-8" }) : undefined;
+  const copy = isRepaired ? await copies.copyOf(file, { encoding: "utf-8", isTolerant: true }) : undefined;
   return { ...file, ...copy, lineBytesMax: await lineBytesOf(file, { copies, signal }) };
 }
 
