@@ -1,4 +1,3 @@
-import { inspect } from "node:util";
 import { createDay } from "@tutti/stdx";
 import { registerValueClass } from "@tutti/runtime";
 import { checkArguments } from "../base/call-checks.ts";
@@ -48,6 +47,8 @@ export interface Interval {
   toJSON(): string;
 }
 
+// These classes travel with a function that captures an instance. Their computed keys use no import, because under Vite
+// a class keeps no variable that only its definition has used.
 class DecimalValue implements Decimal {
   readonly unscaled: bigint;
   readonly scale: number;
@@ -68,7 +69,7 @@ class DecimalValue implements Decimal {
     return Number(this.toString());
   }
 
-  [inspect.custom](): string {
+  [Symbol.for("nodejs.util.inspect.custom")](): string {
     return `Decimal(${this.toString()})`;
   }
 
@@ -96,7 +97,7 @@ class TimestampValue implements Timestamp {
     return `${whole}${fraction === "" ? "" : `.${fraction}`}Z`;
   }
 
-  [inspect.custom](): string {
+  [Symbol.for("nodejs.util.inspect.custom")](): string {
     return `Timestamp(${this.toString()})`;
   }
 
@@ -120,7 +121,7 @@ class IntervalValue implements Interval {
     return `${this.months} months ${this.days} days ${this.micros} microseconds`;
   }
 
-  [inspect.custom](): string {
+  [Symbol.for("nodejs.util.inspect.custom")](): string {
     return `Interval(${this.toString()})`;
   }
 

@@ -25,9 +25,12 @@ const valuesPerKey = 5;
 /** Objects with too many keys for a search. Without this, each job would list the keys of an imported table. */
 const tooLarge = new WeakSet<object>();
 
-/** Built-in classes whose instances keep no object of the program out of sight, as a promise or a `WeakMap` does. */
+/**
+ * Built-in classes whose instances keep no object of the program out of sight, as a promise or a `WeakMap` does.
+ * `performance` of Node.js 22 keeps its listeners in a `SafeMap`.
+ */
 const openClass =
-  /^(?:Object|Function|Array|Map|Set|Date|RegExp|\w*Error|\w+\dArray|Uint8ClampedArray|(?:Shared)?ArrayBuffer|DataView|Buffer|URL|URLSearchParams|Text(?:En|De)coder|Collator|\w+Format|Performance)$/;
+  /^(?:Object|Function|Array|(?:Safe)?Map|Set|Date|RegExp|\w*Error|\w+\dArray|Uint8ClampedArray|(?:Shared)?ArrayBuffer|DataView|Buffer|URL|URLSearchParams|Text(?:En|De)coder|Collator|\w+Format|Performance)$/;
 
 export class ReachableCode {
   readonly #isPlain: (value: object) => boolean;
