@@ -41,6 +41,20 @@ describe.each([
     expect(items.map(({ data }) => text.decode(data))).toEqual(["a", "b", "c"]);
   });
 
+  test("reports that a put was not applied if it is aborted while it waits for an earlier one", async () => {
+    const { session, other, link } = await openScriptedWorld();
+    const stop = new AbortController();
+    const isSecondLook = (request: string) => request === "exists /q/entries" && link.count(request) === 2;
+    link.on(isSecondLook, () => other.ensurePath("/q/entries"));
+    const isCreation = (request: string) => request === "create2 /q/entries";
+    link.on(isCreation, () => other.sync().then(() => stop.abort()));
+    const queue = create(session, "/q");
+    const puts = [queue.put("a"), queue.put("b", { signal: stop.signal })];
+    await expect(puts[1]).rejects.toMatchObject({ code: "aborted", maybeApplied: false });
+    await puts[0];
+    expect(await queue.count()).toBe(1);
+  });
+
   test("serves the waiters of a session in order, each when its item is due, and does not poll", async () => {
     const { session, link, advance } = await openScriptedWorld();
     const queue = create(session, "/q");

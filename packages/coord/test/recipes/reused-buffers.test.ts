@@ -16,6 +16,10 @@ const writes: Record<string, (session: Session, data: Uint8Array) => Promise<unk
   },
   "a persistent node": (session, data) => recipes.createPersistentNode(session, "/a/entries/b", data).ready,
   "set of a persistent node": (session, data) => recipes.createPersistentNode(session, "/a/entries/b", "").set(data),
+  "a shared value": (session, data) =>
+    recipes
+      .createSharedValue(session, "/a/entries/b", { encode: (bytes) => bytes, decode: (bytes) => bytes })
+      .set(data),
   "a queue": (session, data) => recipes.createQueue(session, "/a").put(data),
   "a delay queue": (session, data) => recipes.createDelayQueue(session, "/a").put(data),
 };

@@ -1,3 +1,4 @@
+import { raceAbort } from "@tutti/stdx";
 import { inBackground } from "../../client/calls/background.ts";
 import { withWrites } from "../../client/calls/call-writes.ts";
 import { copyData } from "../../client/calls/copy-data.ts";
@@ -7,7 +8,7 @@ import { Backlog } from "./backlog.ts";
 import { countSuffix } from "./claim-count.ts";
 import { type Claim, claimEntry } from "./claimed-item.ts";
 import { compareEntries, type QueueEntry, type QueueLayout } from "./queue-layout.ts";
-import { hasCode, waitWithin, withLimits } from "../shared/recipe-options.ts";
+import { abortOf, hasCode, withLimits } from "../shared/recipe-options.ts";
 import { childrenOf, deleteReliably, ensureReliably, retry } from "../shared/steps.ts";
 import { Waiter } from "../shared/waiter.ts";
 import { createSessionMaps } from "../../client/calls/shared-work.ts";
@@ -38,7 +39,7 @@ export function putItem(
       const resends = resendsOf(session);
       const earlier = resends.get(entries) ?? Promise.resolve();
       const turn = ensureReliably(session, entries, { ...options, writes }).then(() =>
-        waitWithin(earlier, options, what),
+        withLimits(options, { what }, (signal) => raceAbort(earlier, signal, () => abortOf(signal, what))),
       );
       const resent: Promise<void> = Promise.allSettled([earlier, turn]).then(() => {
         if (resends.get(entries) === resent) resends.delete(entries);

@@ -1,6 +1,7 @@
 import { kinds } from "@tutti/stdx";
 import { checkArguments, checkOptions } from "../../call-checks.ts";
 import { inBackground } from "../../client/calls/background.ts";
+import { copyData } from "../../client/calls/copy-data.ts";
 import { withWrites } from "../../client/calls/call-writes.ts";
 import type { DataCodec } from "../../client/session/codecs.ts";
 import type { CallOptions, Session } from "../../client/session/session.ts";
@@ -76,8 +77,9 @@ export function createSharedValue<Value>(session: Session, path: string, codec: 
       withWrites(async (writes) => {
         const options = checked("sharedValue.set", given);
         checkCodec(path, codec, "encode");
+        const data = copyData(codec.encode(value));
         await ensureReliably(session, path, { ...options, writes });
-        await writes.track(retry(() => session.set(path, codec.encode(value), options)));
+        await writes.track(retry(() => session.set(path, data, options)));
       }),
     update: (change, given) =>
       withWrites(async (writes) => {
