@@ -222,6 +222,14 @@ test.each([
   expect((await deploy(before))[0]).toBe(1);
 });
 
+test("a deploy may change the call of a window that has stored no rows", async () => {
+  const { input, checkpoint, add } = await openFolder();
+  await add("a");
+  await runBatch(checkpoint, (ssc) => ssc.textFileStream(input).window(1e6).count());
+  await add("b");
+  expect(await runBatch(checkpoint, (ssc) => ssc.textFileStream(input).countByWindow(1e6))).toEqual([1, 1]);
+});
+
 test("a deploy that reduces the stored rows of a window continues", async () => {
   const deploy = await storeWindow("window");
   expect(await deploy("reduceByWindow")).toEqual([1, "b"]);

@@ -20,8 +20,8 @@ import type { StreamGraph } from "../stream-graph.ts";
 import { checkProgram, describeProgram, type Program } from "./describe-program.ts";
 import { checkFunctions, digestsOf } from "./function-digests.ts";
 import { missingFile, readRecord, RecordLog, recordText } from "./record-log.ts";
-import { StoredMemories, type StoredMemory } from "./stored-memories.ts";
-import { checkWindowForms, windowFormsOf, type WindowForms } from "./window-forms.ts";
+import { StoredMemories } from "./stored-memories.ts";
+import { checkWindowForms, windowFormsOf, type StoredWindows, type WindowForms } from "./window-forms.ts";
 import { closeEntries, createPrivately } from "../../files/file-modes.ts";
 
 interface Metadata extends Program {
@@ -35,14 +35,11 @@ type Offsets = readonly {
   readonly rowCount: number;
 }[];
 
-interface Commit {
+interface Commit extends StoredWindows {
   /** For each source, the last batch that has offsets of it; null: none. An offset can be too large to repeat. */
   readonly offsetBatches: readonly (number | null)[];
-  readonly memories: readonly StoredMemory[];
   /** For each memory, a digest of the functions that have computed its rows. Release 0.1.9 stores none. */
   readonly digests?: readonly string[];
-  /** Releases before 0.2.0 store none. */
-  readonly windowForms?: WindowForms;
 }
 
 interface Logs {
@@ -117,7 +114,7 @@ export class StreamCheckpoint {
     const commit = finished === -1 ? undefined : await commits.read(finished);
     if (commit?.digests !== undefined)
       checkFunctions(this.#directory, { stored: commit.digests, present: this.#digests });
-    if (commit?.windowForms !== undefined) checkWindowForms(this.#directory, commit.windowForms, this.#windowForms);
+    if (commit !== undefined) checkWindowForms(this.#directory, commit, this.#windowForms);
     const interrupted = started > finished ? await offsets.read(started) : undefined;
     this.#offsetBatches = commit?.offsetBatches ?? [];
     const committed: (readonly unknown[])[] = [];

@@ -4,9 +4,17 @@
 // replaces one call by the other, it would count results as rows, or add rows as counts.
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { StreamGraph } from "../stream-graph.ts";
+import type { StoredMemory } from "./stored-memories.ts";
 
 /** For each memory, the call that has reduced its batches. null: it is no window, or it has whole rows. */
 export type WindowForms = readonly (string | null)[];
+
+/** A part of a commit. */
+export interface StoredWindows {
+  readonly memories: readonly StoredMemory[];
+  /** Releases before 0.2.0 store none. */
+  readonly windowForms?: WindowForms;
+}
 
 /** The results of these calls have the form of their rows, so they can continue with whole rows. */
 const acceptsWholeRows: ReadonlySet<string | null> = new Set(["reduceByWindow", "reduceByKeyAndWindow"]);
@@ -16,9 +24,12 @@ export function windowFormsOf({ neededMemories }: StreamGraph): WindowForms {
 }
 
 /** Throws `schema-mismatch` unless each window can use the rows that it has stored. */
-export function checkWindowForms(checkpoint: string, stored: WindowForms, present: WindowForms): void {
+export function checkWindowForms(checkpoint: string, stored: StoredWindows, present: WindowForms): void {
+  const { memories, windowForms } = stored;
+  if (windowForms === undefined) return;
   for (const [index, now] of present.entries()) {
-    const before = stored[index] ?? null;
+    if (memories[index]?.length === 0) continue;
+    const before = windowForms[index] ?? null;
     if (before === now || (before === null && acceptsWholeRows.has(now))) continue;
     throw new DatasetError(
       "schema-mismatch",
