@@ -3,6 +3,8 @@ import type { Session } from "../../src/index.ts";
 import * as recipes from "../../src/recipes/index.ts";
 import { openScriptedWorld } from "../client/scripted-link.ts";
 
+const rawBytes = { encode: (bytes: Uint8Array) => bytes, decode: (bytes: Uint8Array) => bytes };
+
 /** Each call writes one child of `/a/entries`. */
 const writes: Record<string, (session: Session, data: Uint8Array) => Promise<unknown>> = {
   "create with parents": (session, data) => session.create("/a/entries/b", data, { parents: true }),
@@ -16,10 +18,7 @@ const writes: Record<string, (session: Session, data: Uint8Array) => Promise<unk
   },
   "a persistent node": (session, data) => recipes.createPersistentNode(session, "/a/entries/b", data).ready,
   "set of a persistent node": (session, data) => recipes.createPersistentNode(session, "/a/entries/b", "").set(data),
-  "a shared value": (session, data) =>
-    recipes
-      .createSharedValue(session, "/a/entries/b", { encode: (bytes) => bytes, decode: (bytes) => bytes })
-      .set(data),
+  "a shared value": (session, data) => recipes.createSharedValue(session, "/a/entries/b", rawBytes).set(data),
   "a queue": (session, data) => recipes.createQueue(session, "/a").put(data),
   "a delay queue": (session, data) => recipes.createDelayQueue(session, "/a").put(data),
 };
