@@ -20,14 +20,14 @@ const quickGroups = {
  * takes longer with every script and object of its process. A file belongs to the first group that matches it.
  */
 const longGroups = Object.entries({
-  runtime: "runtime/test",
-  servers: "{consensus,coord,topics}/test",
-  rdd: "dataset/test/{rdd,graph,mapreduce,dstream,ml}",
-  streams: "dataset/test/{streaming,kafka,znodes}",
-  engine: "dataset/test/duckdb",
-  frames: "dataset/test/{frame,plan,conformance,tpch}",
-  others: "*/test",
-}).map(([name, folder]) => ({ name: `long:${name}`, files: `packages/${folder}/**/*.long.test.ts` }));
+  runtime: "packages/runtime/test",
+  servers: "packages/{consensus,coord,topics}/test",
+  rdd: "packages/dataset/test/{rdd,graph,mapreduce,dstream,ml}",
+  streams: "packages/dataset/test/{streaming,kafka,znodes}",
+  engine: "packages/dataset/test/duckdb",
+  frames: "packages/dataset/test/{frame,plan,conformance,tpch}",
+  others: "{packages/*,scripts}/test",
+}).map(([name, folder]) => ({ name: `long:${name}`, files: `${folder}/**/*.long.test.ts` }));
 /** Long tests that need a process of their own, because they replace a module or measure the heap. */
 const isolated = "packages/*/test/**/*.isolated.test.ts";
 const plants = "packages/*/test/**/*.plants.test.ts";

@@ -52,7 +52,7 @@ const failedWrite: Evidence = [
 const killedStream = dataset("streaming/kills.long", "a query that is killed continues without lost or repeated rows");
 const datasetMistake = datasetOption("a mistake in a call is an error");
 const coordMistake = coord("options", "a mistake is an error, and changes nothing");
-const topicsMistake = topics("options", "a mistake is an error, and changes nothing");
+const topicsMistake = topics("options.long", "a mistake is an error, and changes nothing");
 
 /** The tests of each promise, by its first words. */
 const evidence: Readonly<Record<string, readonly [Evidence, ...Evidence[]]>> = {
@@ -139,8 +139,8 @@ const evidence: Readonly<Record<string, readonly [Evidence, ...Evidence[]]>> = {
   ],
   "Requests above a limit": [overload, consensus("core/open-proposals", "hold back requests above the limit of bytes")],
   "With default options, all protocols elect": [
-    consensus("driver/regions", "elects a leader and fails over at a round trip of 500 ms"),
-    consensus("driver/regions", "transfers the leadership to a member that is far"),
+    consensus("driver/regions.long", "elects a leader and fails over at a round trip of 500 ms"),
+    consensus("driver/regions.long", "transfers the leadership to a member that is far"),
     consensus("sim/far.long", "makes progress between regions"),
   ],
   "A call on the leader that times out": [consensus("driver/overload", "drops its own calls that time out")],
@@ -296,7 +296,8 @@ const evidence: Readonly<Record<string, readonly [Evidence, ...Evidence[]]>> = {
   // Mistakes in calls
   "Node.js runs TypeScript without checking types, so functions check": [
     datasetOption("every function with options rejects"),
-    ...[consensus, coord, topics, runtime].map((of) => of("options", "every function that takes options rejects")),
+    ...[consensus, coord, runtime].map((of) => of("options", "every function that takes options rejects")),
+    topics("options.long", "every function that takes options rejects"),
   ],
   "A mistake throws before": [coordMistake, topicsMistake],
   "The message names the key": [optionRule("one error names all unknown options, and the nearest right ones")],
@@ -306,14 +307,14 @@ const evidence: Readonly<Record<string, readonly [Evidence, ...Evidence[]]>> = {
   "options that are not an object |": [datasetOption("sortByKey: the options must be an object")],
   "a surplus argument |": [datasetOption("functions and methods reject an argument")],
   "an unknown event |": [coord("client/session/session", "a listener for an event that does not exist")],
-  "an option whose loss": [topics("options", "requires the option directory")],
+  "an option whose loss": [topics("options.long", "requires the option directory")],
   "An environment variable is a string": [coord("options", "an invalid value is rejected at the call")],
   "An option whose value is `undefined`": [optionRule("known, undefined and inherited options are no mistake")],
   "A function or a bound method": [
     datasetOption("the arguments that map, reduce and forEach add"),
     coord("options", "the index that Array.map passes"),
   ],
-  "A record that was read": [topics("options", "a record that was read can be sent")],
+  "A record that was read": [topics("options.long", "a record that was read can be sent")],
   "A valid option may have no effect": [coord("directory/shared-directory", "with options that have no effect there")],
   "In `coord`, a bare integer": [coord("options", "a bare version makes a write conditional")],
   "-1 matches any version": [coord("options", "-1 matches any version")],

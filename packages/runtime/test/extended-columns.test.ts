@@ -2,6 +2,7 @@ import { deserialize, serialize } from "node:v8";
 import { scaled } from "@tutti/testkit";
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { codePoint } from "../../testkit/test/code-point.ts";
 import { decodeRows, encodeRows } from "../src/codec/rows-codec.ts";
 import { readBlock, shareRows } from "../src/blocks/stored-block.ts";
 
@@ -12,7 +13,7 @@ const leaves: readonly fc.Arbitrary<unknown>[] = [
   fc.double(),
   fc.bigInt(),
   fc.boolean(),
-  fc.string({ unit: "binary", ...few }),
+  fc.string({ unit: codePoint, ...few }),
   fc.constantFrom("info", "größe 😀", ""),
   fc.date({ noInvalidDate: false }),
   fc.float32Array(few),

@@ -1,10 +1,14 @@
 import { scaled } from "@tutti/testkit";
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { codePoint } from "../../testkit/test/code-point.ts";
 import { flatten, Flattened, unflatten } from "../src/codec/flat-values.ts";
 import { AnswerBoard } from "../src/threads/answer-board.ts";
 
-const text = fc.oneof(fc.string({ unit: "binary" }), fc.constantFrom("", "\ud800", "é".repeat(3000), "x".repeat(5000)));
+const text = fc.oneof(
+  fc.string({ unit: codePoint }),
+  fc.constantFrom("", "\ud800", "é".repeat(3000), "x".repeat(5000)),
+);
 const { plain } = fc.letrec((tie) => ({
   plain: fc.oneof(
     { maxDepth: 4 },

@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { codePoint } from "../../testkit/test/code-point.ts";
 import { decodeRows, encodeRows } from "../src/codec/rows-codec.ts";
 
 const travel = (rows: readonly unknown[]): unknown[] => decodeRows(encodeRows(rows));
@@ -10,7 +11,7 @@ const scalar = fc.oneof(
   fc.constantFrom(undefined, null, NaN, -0, 0, Infinity),
   fc.bigInt(),
   fc.boolean(),
-  fc.string({ unit: "binary" }),
+  fc.string({ unit: codePoint }),
   fc.date(),
 );
 const plain = { noNullPrototype: true };

@@ -19,6 +19,7 @@ export function openSingle(machine: Partial<AsyncMachine> = {}, options: Partial
     storage: createMemoryDisk(),
     transport: createMemoryNetwork().transport,
     tickMs: 2,
+    segmentBytes: 65_536,
     ...options,
   });
 }

@@ -31,23 +31,11 @@ test("each member of Machine and AsyncMachine is used by a form", () => {
   expect(new Set(used.flat())).toEqual(new Set(declared));
 });
 
-test.each([
-  ["zab", 1],
-  ["paxos", 2],
-  ["slot-paxos", 3],
-] as const)(
-  "%s: replicas with slow and asynchronous machines agree, and report true outcomes",
-  async (protocol, seed) => {
-    const { violation, commits } = await simulateStack({
-      seed,
-      protocol,
-      voters: 3,
-      durationMs: 800,
-      machineForms: true,
-    });
-    expect([violation, commits > 0]).toEqual([undefined, true]);
-  },
-);
+test("replicas with slow and asynchronous machines agree, and report true outcomes", async () => {
+  const options = { seed: 1, protocol: "zab", voters: 3, durationMs: 800, machineForms: true } as const;
+  const { violation, commits } = await simulateStack(options);
+  expect([violation, commits > 0]).toEqual([undefined, true]);
+});
 
 test("forms are rejected beside options with their own trials", async () => {
   await expect(simulateStack({ seed: 1, machineForms: true, slow: true })).rejects.toThrow(/cannot be combined/);

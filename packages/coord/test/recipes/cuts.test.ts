@@ -2,7 +2,8 @@ import { expect, test } from "vitest";
 import { callRows } from "./call-rows.ts";
 import { openPlace, testCuts } from "./cuts.ts";
 
-testCuts({ loss: "lost response", isProtected: true });
+// The long tests have each ending, but do not run on other kinds of servers.
+testCuts({ loss: "lost response", isProtected: true, isSample: process.env["TUTTI_TARGET"] === undefined });
 
 /** Returns the names of an object's functions, including those of its class. */
 function methodsOf(object: object): readonly string[] {

@@ -22,6 +22,8 @@ interface Table {
   readonly loss: "lost request" | "lost response";
   /** True to use a chroot on which the session has no permission. It owns only a node below that. */
   readonly isProtected: boolean;
+  /** True to try only one ending for each call, in turns. */
+  readonly isSample?: boolean;
 }
 
 interface Place {
@@ -145,16 +147,19 @@ function codesAfter(ending: Cut["ending"], { mayBeLost = false }: Row): readonly
   return ["connection-lost", "lease-lost", ending === "close" ? "closed" : "session-expired"];
 }
 
-export function testCuts({ loss, isProtected }: Table): void {
+export function testCuts({ loss, isProtected, isSample = false }: Table): void {
   const root = isProtected ? "below a protected root" : "below an open root";
+  let turn = 0;
   for (const [owner, subject] of Object.entries(callRows)) {
     for (const [method, row] of Object.entries(subject.methods)) {
       if (typeof row === "string") continue;
+      turn += 1;
+      const tried = isSample ? endings.filter((_, index) => index === turn % endings.length) : endings;
       test(`${owner}.${method} reports its true outcome after each ${loss}, ${root}`, async () => {
         const place = await openPlace(isProtected);
         // Recipes warn when their session ends.
         await collectWarnings(async () => {
-          for (const ending of endings) {
+          for (const ending of tried) {
             let position = 1;
             while (await runCut(place, subject, row, { loss, position, ending })) position += 1;
           }

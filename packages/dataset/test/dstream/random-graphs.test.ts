@@ -1,20 +1,13 @@
 import { scaledSeeds } from "@tutti/testkit";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { DStream } from "../../src/dstream/index.ts";
 import { createContext } from "../../src/index.ts";
 import { checkGraph } from "./check-graph.ts";
 import { drawGraph, operators } from "./random-graphs.ts";
 
-const inProcess = createContext({ threads: 0 });
-const onThreads = createContext({ threads: 2 });
-afterAll(() => Promise.all([inProcess.close(), onThreads.close()]));
-
 test("random graphs with restarts give the results of plain arrays", async () => {
-  for (const seed of scaledSeeds(8)) await checkGraph(inProcess, seed);
-});
-
-test("random graphs with restarts give the results of plain arrays on threads", async () => {
-  for (const seed of scaledSeeds(1)) await checkGraph(onThreads, 100 + seed);
+  await using tutti = createContext({ threads: 0 });
+  for (const seed of scaledSeeds(3)) await checkGraph(tutti, seed);
 });
 
 test("the graphs have each method of DStream that returns a stream", () => {

@@ -2,6 +2,7 @@ import { scaled } from "@tutti/testkit";
 import fc from "fast-check";
 import { fromEngine } from "../../src/duckdb/connection/engine-error.ts";
 import { afterAll, expect, test } from "vitest";
+import { codePoint } from "../../../testkit/test/code-point.ts";
 import {
   col,
   count,
@@ -115,7 +116,7 @@ test("SQL texts can read only frames and views", async () => {
 
 test("names and values never become text of a query", async () => {
   const nasty = fc.oneof(
-    fc.string({ unit: "binary" }),
+    fc.string({ unit: codePoint }),
     fc.constantFrom("'", '"', "--", ";", "/*", "\\", "\0", "$1", "');drop table x;--", '"x', "c0", "t1.c0"),
   );
   const text = fc.array(nasty, { minLength: 1, maxLength: 4 }).map((parts) => parts.join(""));

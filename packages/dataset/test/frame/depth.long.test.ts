@@ -66,3 +66,7 @@ describe("a frame with too many nested steps", () => {
     expect(condition).toThrow(expect.objectContaining({ code: "invalid-plan" }));
   });
 });
+
+test("a thousand filters as text run as one", async () => {
+  expect(await repeat(tutti.rangeFrame(1010), 1000, (frame, id) => frame.filter(`id <> ${id}`)).count()).toBe(10);
+});

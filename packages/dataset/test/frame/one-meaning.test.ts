@@ -46,12 +46,6 @@ test("a template keeps the backslash of a pattern", async () => {
   ]);
 });
 
-test("a thousand filters as text run as one", async () => {
-  let frame: DataFrame = tutti.rangeFrame(1010);
-  for (let id = 0; id < 1000; id += 1) frame = frame.filter(`id <> ${id}`);
-  expect(await frame.count()).toBe(10);
-});
-
 test("a returned date is a date when it comes back, also from a thread", async () => {
   await using threaded = createContext({ threads: 1, timeZone: "America/New_York" });
   const days = threaded.sql<{ day: Date }>`select explode(array(date '2024-03-01', date '1960-03-01')) as day`;

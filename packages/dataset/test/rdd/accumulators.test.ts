@@ -1,12 +1,20 @@
 import { createExecutor } from "@tutti/runtime";
 import { collectWarnings } from "@tutti/testkit";
-import { expect, test } from "vitest";
+import { afterAll, expect, test } from "vitest";
 import { createContext } from "../../src/index.ts";
+
+const executor = createExecutor({ threads: 1 });
+const inProcess = createContext({ threads: 0 });
+const onThread = createContext({ executor });
+afterAll(() => Promise.all([inProcess.close(), onThread.close()]));
+const places = [
+  ["in process", inProcess],
+  ["on a thread", onThread],
+] as const;
 
 const addInto = (sums: number[], more: number[]): number[] => (more.forEach((x, at) => (sums[at]! += x)), sums);
 
-test.each([0, 1])("an accumulator that adds in place changes no added value, with %i threads", async (threads) => {
-  await using tutti = createContext({ threads });
+test.each(places)("an accumulator that adds in place changes no added value, %s", async (_, tutti) => {
   const [sums, counts] = [tutti.accumulator([100], addInto), tutti.accumulator([0], addInto)];
   const constant = [1];
   const rows = tutti.range(4, { partitionCount: 2 }).map((n) => [n]);
@@ -49,8 +57,7 @@ test("a function may reuse the list that it has added", async () => {
   expect(sums.value()).toEqual([6]);
 });
 
-test.each([0, 1])("an accumulator recognizes its zero among the added values, with %i threads", async (threads) => {
-  await using tutti = createContext({ threads });
+test.each(places)("an accumulator recognizes its zero among the added values, %s", async (_, tutti) => {
   const none = { n: -1 };
   const first = tutti.accumulator(none, (left, right) => (left === none ? right : left));
   await tutti.range(3, { partitionCount: 1 }).foreach((n) => first.add(n === 0 ? none : { n }));
@@ -72,8 +79,7 @@ test("in process, an accumulator that adds in place keeps the objects that are k
   expect([seen.value().size, counts.value().get(rule)]).toEqual([1, 4]);
 });
 
-test.each([0, 1])("a sum fails if a task adds a string to it, with %i threads", async (threads) => {
-  await using tutti = createContext({ threads });
+test.each(places)("a sum fails if a task adds a string to it, %s", async (_, tutti) => {
   const sum = tutti.accumulator(0);
   const text = tutti.accumulator<unknown>(0, (left, right) => [left, right].join());
   const fields = tutti.parallelize(["1", "2"]);
@@ -95,11 +101,9 @@ test("an accumulator without merge must start with a number", async () => {
 });
 
 test("an accumulator counts in a job of another context, and fails in a call on a thread", async () => {
-  await using executor = createExecutor({ threads: 1 });
-  await using tutti = createContext({ executor });
   await using other = createContext();
   const sum = other.accumulator(0);
-  await tutti.range(4).foreach((n) => sum.add(n));
+  await onThread.range(4).foreach((n) => sum.add(n));
   await expect(executor.submit(() => sum.add(1))).rejects.toThrow("accumulator counts only");
   expect(sum.value()).toBe(6);
 });

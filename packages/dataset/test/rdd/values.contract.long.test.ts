@@ -5,6 +5,8 @@ import { startMembers, type MemberCluster } from "../../../runtime/test/cluster/
 import { packageFolder } from "./on-workers.ts";
 import { setup, testValuesContract } from "./values-contract.ts";
 
+describe("in process", () => testValuesContract(() => createExecutor({ threads: 0 })));
+
 describe("on a thread that spills", () =>
   testValuesContract(() => createExecutor({ threads: 1, memoryBytesMax: 64, setup })));
 

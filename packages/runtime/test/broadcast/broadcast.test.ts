@@ -1,10 +1,9 @@
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, describe, expect, test } from "vitest";
 import {
   broadcast,
   createInProcessExecutor,
   createThreadExecutor,
   type AnyFunction,
-  type Executor,
   type JobGraph,
 } from "../../src/index.ts";
 
@@ -17,15 +16,14 @@ function mapping(fn: AnyFunction): JobGraph {
   return { name: "job", stages: [{ ...stage, closures: [fn] }] };
 }
 
+const inProcess = createInProcessExecutor();
+const onThreads = createThreadExecutor({ threadsMax: 2 });
+afterAll(() => Promise.all([inProcess.close(), onThreads.close()]));
+
 describe.each([
-  { executor: "in process", open: () => createInProcessExecutor() },
-  { executor: "on threads", open: () => createThreadExecutor({ threadsMax: 2 }) },
-])("$executor", ({ open }) => {
-  let executor: Executor;
-  beforeAll(() => {
-    executor = open();
-  });
-  afterAll(() => executor.close());
+  { place: "in process", executor: inProcess },
+  { place: "on threads", executor: onThreads },
+])("$place", ({ executor }) => {
   const run = async (fn: AnyFunction): Promise<unknown[]> => (await executor.run(mapping(fn))).partitions.flat();
 
   test.each([
@@ -64,14 +62,12 @@ describe.each([
 });
 
 test("a running job keeps a broadcast that the program destroys, and cannot destroy it itself", async () => {
-  const executor = createThreadExecutor({ threadsMax: 2 });
   const sent = broadcast("there");
   const freeing = mapping(() => sent.destroy());
-  await expect(executor.run(freeing)).rejects.toThrow("not by a task");
-  const running = executor.run(mapping(() => sent.value));
+  await expect(onThreads.run(freeing)).rejects.toThrow("not by a task");
+  const running = onThreads.run(mapping(() => sent.value));
   sent.destroy();
   expect((await running).partitions.flat()).toEqual(["there", "there", "there", "there"]);
-  await executor.close();
 });
 
 test("a broadcast of a value that cannot travel is refused at once", () => {
@@ -97,6 +93,5 @@ test("a thread decodes a broadcast once, for all tasks and jobs", async () => {
 test("a broadcast takes a proxy, also beside an object that it holds twice", async () => {
   const unit = { name: "kg" };
   const settings = broadcast({ limits: new Proxy({ weight: 5 }, {}), input: unit, output: unit });
-  await using executor = createThreadExecutor({ threadsMax: 1 });
-  expect(await executor.submit(() => settings.value.limits.weight)).toBe(5);
+  expect(await onThreads.submit(() => settings.value.limits.weight)).toBe(5);
 });

@@ -1,26 +1,18 @@
+import { writeFileSync } from "node:fs";
+import path from "node:path";
 import { pathToFileURL } from "node:url";
+import { scratchFolder } from "@tutti/testkit";
 import { afterAll, expect, test } from "vitest";
 import { createExecutor } from "../../src/index.ts";
-import { writeFolder } from "./project/write-folder.ts";
 
 const executor = createExecutor({ threads: 1 });
 const inProcess = createExecutor({ threads: 0 });
 afterAll(() => Promise.all([executor.close(), inProcess.close()]));
 
-/** The function is in a file outside this package, because Tutti's own functions are not checked. */
-async function load(value: string, fn: string) {
-  const text = `export function make() { const outer = ${value}; return { outer, fn: ${fn} }; }`;
-  const { make } = (await import(pathToFileURL(`${writeFolder({ "job.mjs": text })}/job.mjs`).href)) as {
-    make: () => { outer: unknown; fn: (key: number) => unknown };
-  };
-  return make();
-}
+/** The code of a captured value, which has the name `outer`, and that of a function. */
+type Case = readonly [value: string, fn: string];
 
-async function run(value: string, fn: string) {
-  return await executor.map([0], (await load(value, fn)).fn);
-}
-
-test.each([
+const filledInVain: readonly Case[] = [
   ["[]", "(key) => { if (key >= 0) outer.push(key); }"],
   ["{ rows: 0 }", "() => outer.rows++"],
   ["{ bad: new Set() }", "(key) => (key >= 0 && outer.bad.add(key), key)"],
@@ -49,11 +41,9 @@ test.each([
   ["{ rows: 0 }, count = () => outer.rows++", "() => count()"],
   ["{ rows: 0 }, count = () => outer.rows++", "(key) => { count(); return key; }"],
   ["new Set()", "(key) => { [key].forEach((one) => { if (!outer.has(one)) outer.add(one); }); }"],
-])("a captured %s that is filled in vain is rejected: %s", async (value, fn) => {
-  await expect(run(value, fn)).rejects.toThrow(/captured object outer.*accumulator/);
-});
+];
 
-test.each([
+const sendable: readonly Case[] = [
   ["{}", "(key) => (outer[key] ??= key * 2)"],
   ["new Map()", "(key) => { if (!outer.has(key)) outer.set(key, 1); return outer.get(key); }"],
   ["[], size = () => outer.length", "(key) => { outer.push(key); return size(); }"],
@@ -83,11 +73,9 @@ test.each([
   ["[0, 0]", "(key) => outer.fill(key)"],
   ["{ id: 0 }, nextId = () => outer.id++", "(key) => ({ key, id: nextId() })"],
   ["{ seed: 1 }, draw = () => (outer.seed = (outer.seed * 48271) % 2147483647)", "(key) => key + draw()"],
-])("a captured %s that is read or not changed can be sent: %s", async (value, fn) => {
-  expect(await run(value, fn)).toHaveLength(1);
-});
+];
 
-test.each([
+const writtenInProcess: readonly Case[] = [
   ["new Map([['a', []]])", "(key) => { outer.get('a').push(key); }"],
   ["new Map([['a', [1, 2, 3, 4]]])", "() => outer.get('a').shift()"],
   ["[{ sum: 0 }]", "(key) => { for (const one of outer) one.sum += key; }"],
@@ -101,16 +89,45 @@ test.each([
   ["[{ a: 0, b: 1 }]", "(key) => { for (const one of outer) [one.a, one.b] = [one.b, one.a + key]; }"],
   ["Buffer.alloc(4)", "(key) => outer.write('x', key)"],
   ["Buffer.from('abcd')", "(key) => Buffer.from('x').copy(outer, key)"],
-])("in process, waiting calls all write to the program's %s: %s", async (value, text) => {
-  const { outer, fn } = await load(value, text);
-  const expected = await load(value, text);
+];
+
+const readsBuffer: Case = ["Buffer.from('abc')", "() => outer.toString()"];
+
+// The functions are outside this package, because Tutti's own functions are not checked. They share one file, because
+// the inspector lists all scripts again for each new one.
+const file = path.join(scratchFolder(), "jobs.mjs");
+const entries = [...filledInVain, ...sendable, ...writtenInProcess, readsBuffer].map(
+  ([value, fn]) => `${JSON.stringify(value + fn)}() { const outer = ${value}; return { outer, fn: ${fn} }; }`,
+);
+writeFileSync(file, `export const makers = {\n${entries.join(",\n")}\n};`);
+const { makers } = (await import(pathToFileURL(file).href)) as {
+  makers: Record<string, () => { outer: unknown; fn: (key: number) => unknown }>;
+};
+
+const load = (value: string, fn: string) => makers[value + fn]!();
+
+async function run(value: string, fn: string) {
+  return await executor.map([0], load(value, fn).fn);
+}
+
+test.each(filledInVain)("a captured %s that is filled in vain is rejected: %s", async (value, fn) => {
+  await expect(run(value, fn)).rejects.toThrow(/captured object outer.*accumulator/);
+});
+
+test.each(sendable)("a captured %s that is read or not changed can be sent: %s", async (value, fn) => {
+  expect(await run(value, fn)).toHaveLength(1);
+});
+
+test.each(writtenInProcess)("in process, waiting calls all write to the program's %s: %s", async (value, text) => {
+  const { outer, fn } = load(value, text);
+  const expected = load(value, text);
   await Promise.all([1, 2, 3].map((key) => inProcess.submit(fn, key)));
   for (const key of [1, 2, 3]) expected.fn(key);
   expect(outer).toEqual(expected.outer);
 });
 
 test("in process, a call sees a small Buffer as it was at the call", async () => {
-  const { outer, fn } = await load("Buffer.from('abc')", "() => outer.toString()");
+  const { outer, fn } = load(...readsBuffer);
   const result = inProcess.submit(fn, 0);
   (outer as Buffer).fill("x");
   expect(await result).toBe("abc");

@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { scaled } from "@tutti/testkit";
 import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
+import { codePoint } from "../../../../testkit/test/code-point.ts";
 import { createContext, DatasetError } from "../../../src/index.ts";
 import { sqlTokens } from "../../../src/plan/parse/sql-tokens.ts";
 import { differenceOf, resultOf, type TextResult } from "../../conformance/spark-sql/text-result.ts";
@@ -104,7 +105,7 @@ test("a statement with changed tokens is accepted, or rejected with a position",
   const texts = Object.values(statements)
     .filter((sql) => sql.length < 200)
     .map((sql) => sqlTokens(sql).map(({ at, end }) => sql.slice(at, end)));
-  const token = fc.oneof(fc.constantFrom(...new Set(texts.flat())), fc.string({ unit: "binary", maxLength: 3 }));
+  const token = fc.oneof(fc.constantFrom(...new Set(texts.flat())), fc.string({ unit: codePoint, maxLength: 3 }));
   const edit = fc.tuple(fc.nat(60), fc.nat(2), fc.array(token, { maxLength: 2 }));
   const property = fc.property(
     fc.constantFrom(...texts),

@@ -1,6 +1,7 @@
 import { scaled } from "@tutti/testkit";
 import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
+import { codePoint } from "../../../../testkit/test/code-point.ts";
 import { createContext } from "../../../src/index.ts";
 import { hashKey } from "../../../src/rdd/hash-key.ts";
 
@@ -12,7 +13,7 @@ const simple: readonly fc.Arbitrary<unknown>[] = [
   fc.integer(),
   fc.double(),
   fc.bigInt(),
-  fc.string({ unit: "binary" }),
+  fc.string({ unit: codePoint }),
   fc.constantFrom("", "\ud800", "\udc00", "é".repeat(9000), "😀".repeat(9000)),
   fc.constantFrom(undefined, null, NaN, -0, true),
   fc.date({ noInvalidDate: true }),

@@ -1,6 +1,7 @@
 import { scaled } from "@tutti/testkit";
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { codePoint } from "../../../../testkit/test/code-point.ts";
 import { sortedPositions } from "../../../src/rdd/shuffle/sort-rows.ts";
 import { compareKeys } from "../../../src/rdd/shuffle/sort-order.ts";
 
@@ -36,7 +37,7 @@ test("values without an order are refused", () => {
 
 test("the sort is stable for keys of all types", () => {
   const keys = fc.oneof(
-    fc.array(fc.string({ unit: "binary", maxLength: 9 })),
+    fc.array(fc.string({ unit: codePoint, maxLength: 9 })),
     fc.array(fc.string({ unit: fc.constantFrom("a", "\u00ff", "\u0100", "\uffff", "\0"), maxLength: 9 })),
     // Tests the comparison of strings with a common prefix.
     fc.array(fc.string({ unit: "grapheme-ascii", maxLength: 8 }).map((text) => `same beginning ${text}`)),

@@ -1,6 +1,7 @@
 import { scaled } from "@tutti/testkit";
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { codePoint } from "../../../../testkit/test/code-point.ts";
 import { TextTable } from "../../../src/rdd/shuffle/text-table.ts";
 import { createKeyedTable } from "../../../src/rdd/shuffle/keyed-table.ts";
 
@@ -23,7 +24,7 @@ function countByMap(texts: readonly string[]): [string, number][] {
 const pairsOf = ({ keys, values }: TextTable) => keys.map((key, position) => [key, values[position]]);
 
 test("texts are counted as by a Map, in the same order", () => {
-  const text = fc.oneof(fc.string({ maxLength: 2 }), fc.string({ unit: "binary", maxLength: 100 }));
+  const text = fc.oneof(fc.string({ maxLength: 2 }), fc.string({ unit: codePoint, maxLength: 100 }));
   fc.assert(
     fc.property(fc.array(text, { maxLength: 3000, size: "max" }), (texts) => {
       expect(pairsOf(count(texts))).toEqual(countByMap(texts));
