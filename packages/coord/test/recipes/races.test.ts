@@ -33,19 +33,40 @@ describe.each([
 
   test("keeps the order of concurrent puts while another client creates its nodes", async () => {
     const { session, other, link } = await openScriptedWorld();
-    const isSecondLook = (request: string) => request === "exists /q/entries" && link.count(request) === 2;
-    link.on(isSecondLook, () => other.ensurePath("/q/entries"));
+    link.on("exists /q/entries", () => other.ensurePath("/q/entries"));
     const queue = create(session, "/q");
     await Promise.all(["a", "b", "c"].map((data) => queue.put(data)));
     const items = [await queue.take(), await queue.take(), await queue.take()];
     expect(items.map(({ data }) => text.decode(data))).toEqual(["a", "b", "c"]);
   });
 
+  test.each(["succeeds", "is aborted"])(
+    "keeps the order of later puts while the first one creates the nodes and %s",
+    async (fate) => {
+      const { session, link } = await openScriptedWorld();
+      const queue = create(session, "/q");
+      const stop = new AbortController();
+      const puts = [queue.put("0", { signal: stop.signal }).catch(() => undefined)];
+      if (fate === "is aborted")
+        link.on(
+          (request) => request === "create2 /q",
+          () => stop.abort(),
+        );
+      const isForNodes = (request: string) => !request.includes("/q/entries/");
+      link.on(isForNodes, () => void puts.push(queue.put(String(puts.length))), 20);
+      for (const put of puts) await put;
+      link.reset();
+      const taken: number[] = [];
+      for (let left = await queue.count(); left > 0; left -= 1)
+        taken.push(Number(text.decode((await queue.take()).data)));
+      expect(puts.length).toBeGreaterThan(3);
+      expect(taken).toEqual([...puts.keys()].slice(fate === "succeeds" ? 0 : 1));
+    },
+  );
+
   test("reports that a put was not applied if it is aborted while it waits for an earlier one", async () => {
     const { session, other, link } = await openScriptedWorld();
     const stop = new AbortController();
-    const isSecondLook = (request: string) => request === "exists /q/entries" && link.count(request) === 2;
-    link.on(isSecondLook, () => other.ensurePath("/q/entries"));
     const isCreation = (request: string) => request === "create2 /q/entries";
     link.on(isCreation, () => other.sync().then(() => stop.abort()));
     const queue = create(session, "/q");

@@ -8,7 +8,8 @@ import { childrenOf } from "../shared/steps.ts";
 import type { ItemHandler, QueueConsumeOptions, QueueConsumer } from "./consume-options.ts";
 import { acceptDeadLetters, consumeQueue } from "./queue-consumer.ts";
 import { codecOf, type QueueEntry, type QueueLayout, type QueueOptions } from "./queue-layout.ts";
-import { putItem, takeClaim } from "./take-item.ts";
+import { putItem } from "./put-item.ts";
+import { takeClaim } from "./take-item.ts";
 import { checked, callNames } from "../../client/session/call-options.ts";
 import { checkSession } from "../shared/recipe-options.ts";
 

@@ -1,15 +1,12 @@
-import { raceAbort } from "@tutti/stdx";
 import { inBackground } from "../../client/calls/background.ts";
-import { withWrites } from "../../client/calls/call-writes.ts";
-import { copyData } from "../../client/calls/copy-data.ts";
-import type { CallOptions, Data } from "../../client/session/session.ts";
+import type { CallOptions } from "../../client/session/session.ts";
 import { childPath } from "../../core/tree/zookeeper-path.ts";
 import { Backlog } from "./backlog.ts";
 import { countSuffix } from "./claim-count.ts";
 import { type Claim, claimEntry } from "./claimed-item.ts";
 import { compareEntries, type QueueEntry, type QueueLayout } from "./queue-layout.ts";
-import { abortOf, hasCode, withLimits } from "../shared/recipe-options.ts";
-import { childrenOf, deleteReliably, ensureReliably, retry } from "../shared/steps.ts";
+import { withLimits } from "../shared/recipe-options.ts";
+import { childrenOf, deleteReliably, retry } from "../shared/steps.ts";
 import { Waiter } from "../shared/waiter.ts";
 import { createSessionMaps } from "../../client/calls/shared-work.ts";
 
@@ -18,38 +15,6 @@ import { createSessionMaps } from "../../client/calls/shared-work.ts";
  * them.
  */
 const takersOf = createSessionMaps<Set<Waiter>>();
-
-/** For each queue of a session, resolves when the puts that have found its nodes missing are all sent again. */
-const resendsOf = createSessionMaps<Promise<void>>();
-
-/** Adds an item whose name starts with `name`. */
-export function putItem(
-  { session, path, what, codec }: QueueLayout,
-  { name, value }: { name: string; value: unknown },
-  options: CallOptions,
-): Promise<void> {
-  const entries = childPath(path, "entries");
-  const data = copyData(codec === undefined ? (value as Data) : codec.encode(value));
-  const mode = "persistentSequential";
-  const create = (): Promise<unknown> => session.create(childPath(entries, name), data, { ...options, mode });
-  return withWrites(async (writes) => {
-    await writes.track(retry(create)).catch(async (thrown: unknown) => {
-      if (!hasCode(thrown, "no-node")) throw thrown;
-      // Concurrent puts need different numbers of requests for the nodes, so each waits for those before it.
-      const resends = resendsOf(session);
-      const earlier = resends.get(entries) ?? Promise.resolve();
-      const turn = ensureReliably(session, entries, { ...options, writes }).then(() =>
-        withLimits(options, { what }, (signal) => raceAbort(earlier, signal, () => abortOf(signal, what))),
-      );
-      const resent: Promise<void> = Promise.allSettled([earlier, turn]).then(() => {
-        if (resends.get(entries) === resent) resends.delete(entries);
-      });
-      resends.set(entries, resent);
-      await turn;
-      await writes.track(retry(create));
-    });
-  });
-}
 
 type EntryTest = (entry: QueueEntry) => boolean;
 
