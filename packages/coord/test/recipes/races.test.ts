@@ -1,9 +1,9 @@
 // Another client, or a fault, comes between two steps of a recipe.
 import { collectWarnings } from "@tutti/testkit";
 import { describe, expect, test, vi } from "vitest";
-import { text } from "../../src/index.ts";
+import { acls, text } from "../../src/index.ts";
 import * as recipes from "../../src/recipes/index.ts";
-import { openScriptedWorld } from "../client/scripted-link.ts";
+import { openScriptedWorld, stall } from "../client/scripted-link.ts";
 import { codeOf, collect } from "./world.ts";
 
 describe.each([
@@ -33,7 +33,8 @@ describe.each([
 
   test("keeps the order of concurrent puts while another client creates its nodes", async () => {
     const { session, other, link } = await openScriptedWorld();
-    link.on("exists /q/entries", () => other.ensurePath("/q/entries"));
+    const isSecondLook = (request: string) => request === "exists /q/entries" && link.count(request) === 2;
+    link.on(isSecondLook, () => other.ensurePath("/q/entries"));
     const queue = create(session, "/q");
     await Promise.all(["a", "b", "c"].map((data) => queue.put(data)));
     const items = [await queue.take(), await queue.take(), await queue.take()];
@@ -64,9 +65,43 @@ describe.each([
     },
   );
 
+  test("lets all waiting puts try at once to create its nodes, so that a refusal takes no longer for many", async () => {
+    const { session, other, link } = await openScriptedWorld();
+    await other.create("/closed", null, { acl: acls.readOnly });
+    const queue = create(session, "/closed/q");
+    const codes = await Promise.all([1, 2, 3].map(() => codeOf(queue.put("a"))));
+    expect(codes).toEqual(["no-auth", "no-auth", "no-auth"]);
+    expect(link.requests.slice(3, 6)).toEqual(Array(3).fill("exists /closed/q/entries"));
+  });
+
+  test("creates its nodes again if they vanish before the put", async () => {
+    const { session, other, link } = await openScriptedWorld();
+    const isPut = (request: string) => request.includes("/q/entries/");
+    const isRepeated = (request: string) => isPut(request) && link.requests.filter(isPut).length === 2;
+    link.on(isRepeated, () => other.deleteRecursive("/q"));
+    const queue = create(session, "/q");
+    await queue.put("a");
+    expect(await queue.count()).toBe(1);
+  });
+
+  test("has one timeout for all steps of a put", async () => {
+    const { session, link, advance, stateOf } = await openScriptedWorld();
+    const slow = Promise.withResolvers<void>();
+    link.on("create2 /q/entries/", () => slow.promise);
+    link.on("exists", stall);
+    const put = create(session, "/q").put("a", { timeoutMs: 1000 });
+    put.catch(() => undefined);
+    await advance(900);
+    slow.resolve();
+    await advance(101);
+    expect(await stateOf(put)).toBe("timeout");
+  });
+
   test("reports that a put was not applied if it is aborted while it waits for an earlier one", async () => {
     const { session, other, link } = await openScriptedWorld();
     const stop = new AbortController();
+    const isSecondLook = (request: string) => request === "exists /q/entries" && link.count(request) === 2;
+    link.on(isSecondLook, () => other.ensurePath("/q/entries"));
     const isCreation = (request: string) => request === "create2 /q/entries";
     link.on(isCreation, () => other.sync().then(() => stop.abort()));
     const queue = create(session, "/q");

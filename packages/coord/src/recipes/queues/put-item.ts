@@ -1,12 +1,14 @@
 // A put is one request, unless the nodes of its queue are missing. While it creates them, later puts of its session
 // would overtake it, so they wait for their turn.
 import { raceAbort } from "@tutti/stdx";
+import { sharedLimits } from "../../client/calls/call-limits.ts";
 import { withWrites } from "../../client/calls/call-writes.ts";
+import { ignore } from "../../client/calls/composite-calls.ts";
 import { copyData } from "../../client/calls/copy-data.ts";
 import { createSessionMaps } from "../../client/calls/shared-work.ts";
 import type { CallOptions, Data } from "../../client/session/session.ts";
 import { childPath } from "../../core/tree/zookeeper-path.ts";
-import { abortOf, hasCode, withLimits } from "../shared/recipe-options.ts";
+import { abortOf, withLimits } from "../shared/recipe-options.ts";
 import { ensureReliably, retry } from "../shared/steps.ts";
 import type { QueueLayout } from "./queue-layout.ts";
 
@@ -31,29 +33,30 @@ export function putItem(
   const entries = childPath(path, "entries");
   const data = copyData(codec === undefined ? (value as Data) : codec.encode(value));
   const mode = "persistentSequential";
-  const create = (): Promise<unknown> => session.create(childPath(entries, name), data, { ...options, mode });
+  const startMs = performance.now();
+  const limits = sharedLimits(options);
+  const create = (): Promise<unknown> => session.create(childPath(entries, name), data, { ...limits(), mode });
   return withWrites((writes) =>
     withPlaceInLine(linesOf(session), entries, async ({ line, earlier, passTurn }) => {
-      if (line.heldCount === 0) {
-        try {
-          await writes.track(retry(create));
-          return;
-        } catch (thrown) {
-          if (!hasCode(thrown, "no-node")) throw thrown;
-          line.lacksNodes = true;
+      for (let isHeld = line.heldCount > 0; ; isHeld = true) {
+        if (isHeld) {
+          line.heldCount += 1;
+          try {
+            // Each put tries by itself, because another one may have other permissions or less time.
+            if (line.lacksNodes) await ensureReliably(session, entries, { ...limits(), writes });
+            line.lacksNodes = false;
+            await withLimits(options, { what, spentMs: performance.now() - startMs }, (signal) =>
+              raceAbort(earlier, signal, () => abortOf(signal, what)),
+            );
+          } finally {
+            line.heldCount -= 1;
+          }
         }
+        const created = writes.track(retry(create));
+        if (isHeld) passTurn();
+        if ((await created.catch(ignore("no-node"))) !== undefined) return;
+        line.lacksNodes = true;
       }
-      line.heldCount += 1;
-      try {
-        await withLimits(options, { what }, (signal) => raceAbort(earlier, signal, () => abortOf(signal, what)));
-        if (line.lacksNodes) await ensureReliably(session, entries, { ...options, writes });
-        line.lacksNodes = false;
-      } finally {
-        line.heldCount -= 1;
-      }
-      const created = writes.track(retry(create));
-      passTurn();
-      await created;
     }),
   );
 }

@@ -26,7 +26,8 @@ export interface QueueItem<Value = Uint8Array> extends ClaimedItem<Value> {
 export interface Queue<Value = Uint8Array, Given = Data> {
   /**
    * Adds an item. `priority` is 0 to 999, default 100. Lower numbers come first. If the reply is lost, the item is
-   * added again. So it may be there twice, but it is never lost.
+   * added again. So it may be there twice, but it is never lost. A reconnect, or another client that creates the queue
+   * at the same time, can reorder puts that are in flight together. Await a put if the next one must follow it.
    */
   put(data: Given, options?: CallOptions & { readonly priority?: number }): Promise<void>;
   /** Waits for an item and claims it. If the client dies, another one gets the item. */
