@@ -22,6 +22,8 @@ export const defaultGroups: readonly string[] = ["quick", "long", "packages", "s
 /** The groups of `.ci/run nightly`. Each of their checks is a job of .github/workflows/nightly.yml. */
 export const nightlyGroups: readonly string[] = ["interop", "stress", "sim", "extras", "node22"];
 
+/** The folders whose long tests depend on the serializer, the codecs or the sockets of Node.js. */
+const longOnNode22 = ["test/stored/", "topics/test/core/", "topics/test/server/"];
 const longTools: readonly Tool[] = ["cc", "javac", "mvn", "openssl"];
 
 function script(name: string, flags: string = ""): readonly string[] {
@@ -109,7 +111,7 @@ export function listChecks({ isShort }: { readonly isShort: boolean }): readonly
       group: "node22",
       commands: [
         ["node", "scripts/checks/test-on-node.ts", "22.18.0"],
-        ["node", "scripts/checks/test-on-node.ts", "22.22.0", "--project=long:*", ...newerNodeTests],
+        ["node", "scripts/checks/test-on-node.ts", "22.22.0", "--project=long:*", ...newerNodeTests, ...longOnNode22],
       ],
       tools: ["openssl"],
     },
