@@ -22,8 +22,14 @@ export const defaultGroups: readonly string[] = ["quick", "long", "packages", "s
 /** The groups of `.ci/run nightly`. Each of their checks is a job of .github/workflows/nightly.yml. */
 export const nightlyGroups: readonly string[] = ["interop", "stress", "sim", "extras", "node22"];
 
-/** The folders whose long tests depend on the serializer, the codecs or the sockets of Node.js. */
-const longOnNode22 = ["test/stored/", "topics/test/core/", "topics/test/server/"];
+/** Parts of the paths of long tests that depend on the serializer, the codecs or the sockets of Node.js. */
+const longOnNode22 = [
+  "test/stored/",
+  "cluster/stored-jobs",
+  "closure/capture/",
+  "topics/test/core/",
+  "topics/test/server/",
+];
 const longTools: readonly Tool[] = ["cc", "javac", "mvn", "openssl"];
 
 function script(name: string, flags: string = ""): readonly string[] {

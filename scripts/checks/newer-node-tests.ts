@@ -5,7 +5,7 @@ export const newerNodeTests: readonly string[] = [
   "packages/dataset/test/files/http/http-download.test.ts",
   "packages/dataset/test/files/hdfs/hdfs.long.test.ts",
   "packages/topics/test/client/changed-topics.long.test.ts",
-  "packages/topics/test/client/codecs.test.ts",
+  "packages/topics/test/client/codecs.long.test.ts",
   "packages/topics/test/client/untyped-calls.long.test.ts",
   "packages/topics/test/security/acls.long.test.ts",
   "packages/topics/test/options.long.test.ts",

@@ -127,8 +127,8 @@ const evidence: Readonly<Record<string, readonly [Evidence, ...Evidence[]]>> = {
     consensus("driver/histories", "a leader with a stuck machine"),
   ],
   "A replica warns or stops if": [
-    consensus("typed/differences", "notice a difference in the last calls before a pause"),
-    consensus("typed/differences", "warns of a call that was acknowledged right before a kill"),
+    consensus("typed/differences.long", "notice a difference in the last calls before a pause"),
+    consensus("typed/differences.long", "warns of a call that was acknowledged right before a kill"),
   ],
   "All replicas run a migration": [consensus("typed/versions", "the switch waits for all members")],
   "Requests, proposals, reads and stored results have limits": [
@@ -290,7 +290,7 @@ const evidence: Readonly<Record<string, readonly [Evidence, ...Evidence[]]>> = {
   ],
   "[DStreams]": [
     dataset("dstream/random-graphs", "random graphs with restarts give the results of plain arrays"),
-    dataset("dstream/checkpoint", "an interrupted batch keeps its files, and saves each line once"),
+    dataset("dstream/checkpoint.long", "an interrupted batch keeps its files, and saves each line once"),
   ],
 
   // Mistakes in calls
