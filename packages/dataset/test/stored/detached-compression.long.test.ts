@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync } from "node:fs";
+import { mkdirSync, readFileSync, symlinkSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import path from "node:path";
 import { gunzipSync } from "node:zlib";
@@ -21,12 +21,13 @@ test.skipIf(process.platform !== "linux")(
       process.chdir(before);
       await rm(stored, { recursive: true });
     });
-    // A worker finds the packages from the directory in which it starts, and must not write there.
-    process.chdir(packageFolder);
+    // A worker finds the packages from its working directory.
+    mkdirSync(path.join(stored, "node_modules/@tutti"), { recursive: true });
+    symlinkSync(packageFolder, path.join(stored, "node_modules/@tutti/dataset"));
+    process.chdir(stored);
     await using server = await startServer({ dataDir: path.join(stored, "cluster") });
     const coord = `${server.connectString}/tutti`;
     await using _worker = await startWorker({ coord, slotCount: 1 });
-    process.chdir(stored);
     await using _master = await startMaster({ coord });
     await using driver = await connectCluster(coord, { project: { root: scratchFolder() } });
     await using tutti = createContext({ executor: driver.detachedAs("export"), ownsExecutor: false });
