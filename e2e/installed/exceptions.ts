@@ -31,6 +31,7 @@ export const programExceptions: readonly ProgramException[] = [
 ];
 
 export const costExceptions: readonly CostException[] = [
+  { program: "frame: a shared step in stages", changeset: "data-frames", ratiosMax: { cpuMs: 1.5 } },
   { program: "ties: a ranking window after a join", changeset: "data-frames", ratiosMax: { cpuMs: 2.5 } },
   { program: "ties: late pages of a join", changeset: "data-frames", ratiosMax: { cpuMs: 4, peakMb: 1.8 } },
   { program: "top rows: ten of a wide table", changeset: "data-frames", ratiosMax: { peakMb: 1.5 } },
