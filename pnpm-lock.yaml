@@ -141,6 +141,9 @@ importers:
       tsup:
         specifier: 9.0.0
         version: 9.0.0(@typescript/typescript6@6.0.2)(jiti@2.7.0)(postcss@8.5.33)(yaml@2.9.1)
+      typedoc:
+        specifier: 0.28.20
+        version: 0.28.20(@typescript/typescript6@6.0.2)
       typescript:
         specifier: npm:@typescript/typescript6@6.0.2
         version: '@typescript/typescript6@6.0.2'
@@ -153,12 +156,6 @@ importers:
 
   docs:
     devDependencies:
-      typedoc:
-        specifier: 0.28.20
-        version: 0.28.20(@typescript/typescript6@6.0.2)
-      typescript:
-        specifier: npm:@typescript/typescript6@6.0.2
-        version: '@typescript/typescript6@6.0.2'
       vitepress:
         specifier: 1.6.4
         version: 1.6.4(@algolia/client-search@5.64.0)(@types/node@24.19.2)(@typescript/typescript6@6.0.2)(lightningcss@1.33.0)(postcss@8.5.33)(search-insights@2.17.3)

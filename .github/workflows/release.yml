@@ -1,6 +1,6 @@
 # While main has changesets, keeps a pull request with the next version and its changelogs. After its merge, publishes that version.
 # npm accepts the identity of the job instead of a token: the settings of each package name this file and the environment.
-# docs/contributing/releases.md has the steps of a release.
+# docs/internals/releases.md has the steps of a release.
 name: release
 on:
   push:

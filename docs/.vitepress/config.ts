@@ -39,9 +39,7 @@ export default defineConfig({
     },
   },
   vite: {
-    plugins: [
-      llmstxt({ ignoreFiles: ["api/**", "design/**", "contributing/**", "measurements/**"], sidebar: guideGroups }),
-    ],
+    plugins: [llmstxt({ ignoreFiles: ["api/**", "internals/**"], sidebar: guideGroups })],
   },
   themeConfig: {
     logo: "/favicon.svg",
@@ -59,7 +57,7 @@ export default defineConfig({
                 const isCode = page.includes("/api/errors") && title.includes("-") && title.split("-").includes(term);
                 return isName ? 0.8 : isCode ? 0.6 : 0.05;
               }
-              if (/\/(design|contributing|measurements)\//.test(page)) return 0.1;
+              if (page.includes("/internals/")) return 0.1;
               // The sections of an example that are named like files have its source.
               if (page.includes("/examples/")) return /\.\w+$/.test(title) ? 0.1 : 1.1;
               // The top of a guide introduces its subject.

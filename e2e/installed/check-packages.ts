@@ -127,7 +127,7 @@ test("a function runs on a thread", async () => {
 async function checkInstallation(project: Project): Promise<void> {
   console.log(`installed with Node.js ${project.run(["node", "--version"], { env: hostEnv }).trim()}`);
   for (const one of packages) checkEntries(project, one);
-  const programs = [...documentPrograms(root, ["README.md", "docs/guide/mapreduce.md"]), ...mainPrograms()];
+  const programs = [...documentPrograms(root, ["README.md", "docs/how-to/mapreduce.md"]), ...mainPrograms()];
   await checkOnEachNode(project, programs);
   await checkJobs(project, { tally, workerCommand: [process.execPath, ...workerArguments] });
 }

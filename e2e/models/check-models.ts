@@ -15,10 +15,10 @@ const example = path.join(import.meta.dirname, "../../examples/semantic-search")
 const project = createProject(["--ignore-scripts", ...packagesFor([example])]);
 const cwd = project.folder;
 cpSync(path.join(example, "src"), path.join(cwd, "src"), { recursive: true });
-cpSync(path.join(example, "../../docs/guide"), path.join(cwd, "guide"), { recursive: true });
+cpSync(path.join(example, "../../docs/how-to"), path.join(cwd, "pages"), { recursive: true });
 cpSync(path.join(import.meta.dirname, "stop-inference.ts"), path.join(cwd, "stop-inference.ts"));
 
-const ask = (question: string): string => project.run([process.execPath, "src/main.ts", question, "guide"]);
+const ask = (question: string): string => project.run([process.execPath, "src/main.ts", question, "pages"]);
 const embeddedIn = (output: string): number =>
   [...output.matchAll(/^embedded (\d+)/gm)].reduce((sum, [, count]) => sum + Number(count), 0);
 const tally = createTally();
@@ -32,7 +32,7 @@ await tally.check("the example compiles, and has at most 120 lines without a cas
 });
 
 await tally.check("after a kill, it embeds only the rest, and answers", async () => {
-  const child = spawn(process.execPath, ["src/main.ts", "?", "guide"], {
+  const child = spawn(process.execPath, ["src/main.ts", "?", "pages"], {
     cwd,
     stdio: ["ignore", "pipe", "inherit"],
     timeout: 600_000,
@@ -47,11 +47,11 @@ await tally.check("after a kill, it embeds only the rest, and answers", async ()
 });
 
 await tally.check("it embeds only a new paragraph, and forgets a deleted one", () => {
-  const page = path.join(cwd, "guide/udf.md");
+  const page = path.join(cwd, "pages/pivot.md");
   appendFileSync(page, "\nPenguins feed on krill and small fish.\n");
   const edited = ask("What do Antarctic birds eat?");
   assert.equal(embeddedIn(edited), 1);
-  assert.match(edited, /\?\n\nudf\.md .*Penguins/);
+  assert.match(edited, /\?\n\npivot\.md .*Penguins/);
   rmSync(page);
   assert.doesNotMatch(ask("What do Antarctic birds eat?"), /Penguins|^embedded/m);
 });

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 
-const page = ["in-your-project", "kafka-tests"]
-  .map((name) => readFileSync(path.resolve(import.meta.dirname, `../../docs/guide/${name}.md`), "utf8"))
+const page = ["guide/in-your-project", "how-to/kafka-tests"]
+  .map((name) => readFileSync(path.resolve(import.meta.dirname, `../../docs/${name}.md`), "utf8"))
   .join("\n");
 const blocks = [...page.matchAll(/^```\w+\n([\s\S]*?)^```/gm)].map(([, text = ""]) => text);
 

@@ -8,7 +8,7 @@ import { LateChunk, type LateChunkOptions } from "./late-chunk.ts";
 import { mentionsIn, nameOf, parseModule, readChunk } from "./read-chunk.ts";
 import { redirect } from "./redirect.ts";
 
-/** Lets the declarations in the chunk of `src/index.ts` run at their first use. docs/design/0028-late-files.md has the design. */
+/** Lets the declarations in the chunk of `src/index.ts` run at their first use. docs/internals/design/0028-late-files.md has the design. */
 export function lateFiles({ addon, imported }: Pick<LateChunkOptions, "addon" | "imported">): Plugin {
   return {
     name: "late-files",

@@ -1,6 +1,6 @@
 // npm run bench -- <name> [--rounds N] [--case TEXT] [--json] [--record]: runs a benchmark and its reference in alternating rounds.
 // If several packages have a benchmark with this name, all of them run. --case leaves out cases without TEXT in their names.
-// --record stores the results in docs/measurements and updates the documents. With --case it keeps the other cases.
+// --record stores the results in docs/internals/measurements and updates the documents. With --case it keeps the other cases.
 import { globSync } from "node:fs";
 import { cpus } from "node:os";
 import path from "node:path";
@@ -72,7 +72,7 @@ if (values.record) {
     if (!kept.some((one) => one.name === name)) console.log(`removed the result of: ${name}`);
   writeResults(wanted, kept);
   writeMeasuredFiles();
-  console.log(`recorded in docs/measurements/${wanted}.json, and in the documents that show it`);
+  console.log(`recorded in docs/internals/measurements/${wanted}.json, and in the documents that show it`);
 }
 if (values.json) console.log(JSON.stringify({ benchmark: wanted, machine, roundCount, results }));
 console.log(`${results.length} passed, 0 failed`);

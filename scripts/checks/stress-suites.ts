@@ -268,6 +268,6 @@ export const stressSuites: readonly Suite[] = [
     tools: ["chromium"],
     before: "docs",
     nightly: "",
-    short: "index.html guide/start.html guide/measured.html",
+    short: "index.html guide/start.html reference/measured.html",
   },
 ];

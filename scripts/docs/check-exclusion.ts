@@ -7,7 +7,7 @@ import type { DocumentProgram } from "./document-programs.ts";
 /** The documents whose first program with a directory promises exclusion, and the node below which its copies wait in line. */
 const lines: Readonly<Record<string, string>> = {
   "README.md": "/tutti-locks/report",
-  "docs/guide/recipes/schedule.md": "/schedules/cleanup/leader",
+  "docs/how-to/schedule.md": "/schedules/cleanup/leader",
 };
 
 /** Starts each such program twice at once, and checks that the copies exclude each other. */

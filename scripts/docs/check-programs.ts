@@ -40,7 +40,7 @@ export async function checkPrograms(programs: readonly DocumentProgram[], check:
   checkCompilation("the programs compile", programs, tally, (files) =>
     compile(project, [...files, ...declarations], { customConditions: conditions }),
   );
-  const guides = programs.filter(({ title }) => /^(?:README\.md|docs\/guide\/)/.test(title));
+  const guides = programs.filter(({ title }) => /^(?:README\.md|docs\/(?:guide|how-to|reference)\/)/.test(title));
   if (guides.length > 0)
     checkCompilation("the guide compiles under the configuration of tsc --init", guides, tally, (files) =>
       compileAsNewProject(project, [...files, ...declarations], conditions),

@@ -17,7 +17,7 @@ export interface DocumentProgram {
 const allDocuments = [
   "*.md",
   "packages/*/README.md",
-  "docs/{*,{guide,contributing,design}/**/*}.md",
+  "docs/{*,{guide,how-to,reference,internals}/**/*}.md",
   "examples/*/README.md",
   "packages/*/src/**/*.ts",
 ];
@@ -50,7 +50,7 @@ export function documentPrograms(tree: string, patterns: readonly string[] = all
 
 /** True for the programs that a new user copies first. */
 export function isFirstExample({ title }: DocumentProgram): boolean {
-  return /^(?:README|docs\/index|docs\/guide\/start)\.md,|^(?:packages\/\w+\/README|docs\/guide\/[\w/-]+)\.md, example 1$/.test(
+  return /^(?:README|docs\/index|docs\/guide\/start)\.md,|^(?:packages\/\w+\/README|docs\/(?:guide|how-to|reference)\/[\w/-]+)\.md, example 1$/.test(
     title,
   );
 }

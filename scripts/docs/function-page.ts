@@ -1,4 +1,4 @@
-// Writes the guide's page with all column functions from their doc comments, or fails if the page is out of date. `--write`
+// Writes the reference's page with all column functions from their doc comments, or fails if the page is out of date. `--write`
 // updates it. The examples are those that `npm run doctest` runs.
 import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
@@ -6,14 +6,14 @@ import { functionCategories } from "./function-categories.ts";
 import { oneLineExamples } from "./one-line-examples.ts";
 
 const root = path.resolve(import.meta.dirname, "../..");
-const page = path.join(root, "docs/guide/functions.md");
+const page = path.join(root, "docs/reference/functions.md");
 const sources = path.join(root, "packages/dataset/src/frame/functions");
 
 const introduction = `# Functions
 
 The functions of columns, for \`select\`, \`filter\`, \`agg\` and all other methods that take columns. They are imported from
 \`@tutti/dataset\`. The names are Spark's in camel case, so \`date_add\` is \`dateAdd\`. An argument is a column,
-[its name](dataframe-reference.md#strings-as-arguments), or a value. A NULL as an argument gives NULL, unless the description says more.
+[its name](dataframe.md#strings-as-arguments), or a value. A NULL as an argument gives NULL, unless the description says more.
 [Where functions differ from Spark](function-differences.md) has the few exceptions to Spark's results.`;
 
 interface FunctionEntry {
@@ -67,6 +67,6 @@ function pageText(): string {
 const text = pageText();
 if (process.argv.includes("--write")) writeFileSync(page, text);
 else if (readFileSync(page, "utf8") !== text) {
-  console.error("docs/guide/functions.md is out of date: npm run generate");
+  console.error("docs/reference/functions.md is out of date: npm run generate");
   process.exitCode = 1;
 }

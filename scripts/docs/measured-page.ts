@@ -1,11 +1,11 @@
-// Generates the charts, tables and single figures of the documents from docs/measurements. HACKING.md describes the markers.
+// Generates the charts, tables and single figures of the documents from docs/internals/measurements. HACKING.md describes the markers.
 import { globSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { drawBarChart, type BarChart } from "./bar-chart.ts";
 import { readResults, recordedBenchmarks, type RecordedResult } from "./recorded-results.ts";
 
 const root = path.resolve(import.meta.dirname, "../..");
-const page = "docs/measurements/index.md";
+const page = "docs/internals/measurements/index.md";
 const chartFolder = "charts";
 /** Fewer results get a table only. */
 const barCountMin = 3;
@@ -33,7 +33,7 @@ export function generateMeasuredFiles(): ReadonlyMap<string, string> {
     blockCounts.set(benchmark, number);
     const chart = chartOf(chosen);
     const image = `${chartFolder}/${benchmark}-${number}.svg`;
-    if (chart !== undefined) files.set(`docs/measurements/${image}`, drawBarChart(chart));
+    if (chart !== undefined) files.set(`docs/internals/measurements/${image}`, drawBarChart(chart));
     const picture = chart === undefined ? [] : [`![${chart.title}](${image})`];
     return `${start}\n${[...picture, tableOf(tableRowsOf(chosen)), ...remarksOn(chosen)].join("\n\n")}\n\n${end}`;
   };
@@ -41,7 +41,7 @@ export function generateMeasuredFiles(): ReadonlyMap<string, string> {
   const [missing] = unshown.values();
   if (missing !== undefined) throw new Error(`${page} needs the lines <!-- results ${missing} --> and <!-- end -->`);
 
-  for (const document of globSync(["README.md", "docs/*.md", "docs/guide/*.md"], { cwd: root })) {
+  for (const document of globSync(["README.md", "docs/*.md", "docs/{guide,how-to,reference}/*.md"], { cwd: root })) {
     const text = files.get(document) ?? read(document);
     if (!text.includes("<!-- ratio ")) continue;
     const quote = (_: string, start: string, benchmark: string, name: string, end: string): string => {
@@ -59,7 +59,7 @@ export function generateMeasuredFiles(): ReadonlyMap<string, string> {
 
 export function writeMeasuredFiles(): void {
   const files = generateMeasuredFiles();
-  for (const chart of globSync(`${root}/docs/measurements/${chartFolder}/*.svg`)) rmSync(chart);
+  for (const chart of globSync(`${root}/docs/internals/measurements/${chartFolder}/*.svg`)) rmSync(chart);
   for (const [file, text] of files) writeFileSync(path.join(root, file), text);
 }
 

@@ -1,9 +1,9 @@
-// Reads and writes docs/measurements/NAME.json, the recorded results of `npm run bench -- NAME`.
+// Reads and writes docs/internals/measurements/NAME.json, the recorded results of `npm run bench -- NAME`.
 import { existsSync, globSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import type { CaseResult } from "@tutti/testkit";
 
-const folder = path.resolve(import.meta.dirname, "../../docs/measurements");
+const folder = path.resolve(import.meta.dirname, "../../docs/internals/measurements");
 
 /** The result of a case and the machine that measured it. A figure is missing if the run did not keep it. */
 export type RecordedResult = Pick<CaseResult, "name" | "reference" | "unit"> &

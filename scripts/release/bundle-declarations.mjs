@@ -1,5 +1,5 @@
 // @ts-check
-// Joins the declarations that tsc has emitted for a package. docs/design/0007-declarations.md explains the layout.
+// Joins the declarations that tsc has emitted for a package. docs/internals/design/0007-declarations.md explains the layout.
 import { mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { rollup } from "rollup";

@@ -1,6 +1,6 @@
 import ts from "typescript";
 import { expect, test } from "vitest";
-import { unreadableSignatures } from "../../docs/reference/unreadable-signatures.ts";
+import { unreadableSignatures } from "../docs/reference/unreadable-signatures.ts";
 import { documentationFaults } from "../docs/documentation-faults.ts";
 import { errorCodesIn } from "../docs/error-codes.ts";
 

@@ -1,5 +1,5 @@
 // Names the tests behind each promise of docs/guide/guarantees.md and unknown-options.md, and checks that they exist and that CI runs them.
-// `npm run generate` writes docs/contributing/guarantee-tests.md from the same table.
+// `npm run generate` writes docs/internals/guarantee-tests.md from the same table.
 import { expect, test } from "vitest";
 import { type Evidence, evidenceProblems, readText } from "./evidence.ts";
 
@@ -357,7 +357,7 @@ function statementsOf(markdown: string): readonly string[] {
     .filter((statement) => statement !== "");
 }
 
-const page = ["guarantees", "unknown-options"].map((name) => readText(`docs/guide/${name}.md`)).join("\n");
+const page = ["docs/guide/guarantees.md", "docs/reference/unknown-options.md"].map(readText).join("\n");
 const starts = [...Object.keys(evidence), ...remarks];
 const withoutEvidence = (text: string): readonly string[] =>
   statementsOf(text).filter((statement) => !starts.some((start) => statement.startsWith(start)));
@@ -412,5 +412,5 @@ function tableOf(section: string): string {
 
 test("the page for contributors is what npm run generate writes", async () => {
   const tables = readText("docs/guide/guarantees.md").split("\n## ").slice(1).map(tableOf);
-  await expect([introduction, ...tables].join("\n")).toMatchFileSnapshot("../../docs/contributing/guarantee-tests.md");
+  await expect([introduction, ...tables].join("\n")).toMatchFileSnapshot("../../docs/internals/guarantee-tests.md");
 });

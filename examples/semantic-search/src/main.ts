@@ -5,7 +5,7 @@ import { deltaTable } from "@tutti/connectors/delta";
 import { createContext, struct, t, vectorCosineSimilarity, type DataFrame } from "@tutti/dataset";
 import { embed } from "./model.ts";
 
-const [question = "How do I retry a failed call of a paid API?", folder = "../../docs/guide"] = process.argv.slice(2);
+const [question = "How do I retry a failed call of a paid API?", folder = "../../docs/how-to"] = process.argv.slice(2);
 const Embedded = struct({ text: t.string, vector: t.array(t.float) });
 const table = deltaTable("out/vectors");
 const tutti = createContext({ threads: Math.min(4, availableParallelism()) });

@@ -3,7 +3,7 @@ import { hideCredentials } from "./hide-credentials.ts";
 
 /**
  * A warning is advice about a right result, or reports a loss that the program has accepted. There are at most nine
- * codes, and `docs/guide/warnings.md` gives their meanings.
+ * codes, and `docs/reference/warnings.md` gives their meanings.
  */
 export const warningCodes = [
   "TUTTI_DROPPED_DATA",

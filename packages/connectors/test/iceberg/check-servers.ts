@@ -241,7 +241,7 @@ async function checkGuide({ check, run, url }: SparkTrial, address: string): Pro
       "insert into @ values ('Graz', 5), ('Porto', 20)",
       "insert into @ values ('Graz', 7)",
     );
-    const guide = readFileSync(new URL("../../../../docs/guide/iceberg.md", import.meta.url), "utf8");
+    const guide = readFileSync(new URL("../../../../docs/how-to/iceberg.md", import.meta.url), "utf8");
     const programs = guide.match(/(?<=```ts no-run\n).*?(?=```)/gs);
     ok(programs !== null);
     for (const program of programs) {

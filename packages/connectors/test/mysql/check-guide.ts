@@ -8,7 +8,7 @@ import type { MysqlTrial } from "./mysql-trial.ts";
 const root = path.resolve(import.meta.dirname, "../../../..");
 
 export async function checkGuide({ url, password, check }: MysqlTrial): Promise<void> {
-  const guide = readFileSync(path.join(root, "docs/guide/mysql.md"), "utf8");
+  const guide = readFileSync(path.join(root, "docs/how-to/mysql.md"), "utf8");
   const cwd = mkdtempSync(path.join(tmpdir(), "tutti-guide-"));
   symlinkSync(path.join(root, "examples/doctest/node_modules"), path.join(cwd, "node_modules"));
   await check("the programs of the guide print what it says", () => {

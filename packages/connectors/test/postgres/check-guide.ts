@@ -11,7 +11,7 @@ const root = path.resolve(import.meta.dirname, "../../../..");
 
 /** Runs the programs of the guide "A stream from Kafka to PostgreSQL" as they stand, with a kill in between. */
 export async function checkGuide({ url, password, psql, check }: PostgresTrial): Promise<void> {
-  const guide = readFileSync(path.join(root, "docs/guide/kafka-to-postgres.md"), "utf8");
+  const guide = readFileSync(path.join(root, "docs/how-to/kafka-to-postgres.md"), "utf8");
   const cwd = mkdtempSync(path.join(tmpdir(), "tutti-guide-"));
   symlinkSync(path.join(root, "examples/doctest/node_modules"), path.join(cwd, "node_modules"));
   writeFileSync(path.join(cwd, "package.json"), '{ "type": "module" }');

@@ -41,7 +41,7 @@ const upgradeTicks = 1200;
 
 /**
  * Keeps a replica in its own ensemble. It stores the ensemble's history and members beside the log, sends them in each
- * greeting, and compares them with the members that the options list. See docs/design/0010-histories.md.
+ * greeting, and compares them with the members that the options list. See docs/internals/design/0010-histories.md.
  *
  * Example: member 1 has run alone, and restarts with the list 1, 2, 3. It is then "growing". Its first write waits
  * until a majority of that list has greeted it, or for `probationTicks`. If 2 and 3 have another history, it fails with

@@ -1,4 +1,4 @@
-// Decides which children of a node a query has read. docs/contributing/formats.md has the reasons.
+// Decides which children of a node a query has read. docs/internals/formats.md has the reasons.
 import { inParallel } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import { findNode, hasCode, markerName, readsMax, type ZnodeClient, type ZnodeData } from "./znode-client.ts";

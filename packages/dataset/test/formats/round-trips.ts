@@ -152,7 +152,7 @@ interface Coverage {
   readonly nestedCount: number;
 }
 
-const guide = readFileSync(new URL("../../../../docs/guide/formats.md", import.meta.url), "utf8");
+const guide = readFileSync(new URL("../../../../docs/how-to/formats.md", import.meta.url), "utf8");
 
 /** Defines a test for each path. The types without limits share one frame, because a query costs more than a column. */
 export async function testRoundTrips({ timeZone, seed, nestedCount }: Coverage): Promise<void> {

@@ -14,7 +14,7 @@
 //
 // Only one attempt of each task counts, with its rows and its notes, such as additions to accumulators. An error of a
 // task ends the job, whose promise settles when the lane has stopped the other attempts or given up on them.
-// See docs/design/0030-rdd-jobs.md.
+// See docs/internals/design/0030-rdd-jobs.md.
 import { assert, linkSignals } from "@tutti/stdx";
 import type { EventEmitter } from "eventemitter3";
 import { processClock, type Clock } from "../clock.ts";

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { dataWarningCodes } from "../../../src/base/warnings/data-warnings.ts";
 import { createContext } from "../../../src/index.ts";
 
-const page = readFileSync(new URL("../../../../../docs/guide/warnings.md", import.meta.url), "utf8");
+const page = readFileSync(new URL("../../../../../docs/reference/warnings.md", import.meta.url), "utf8");
 
 test("there are at most nine codes, and the page on warnings lists each once", () => {
   const rows = [...page.matchAll(/^\| `(TUTTI_\w+)` \|( yes \|)?/gm)];

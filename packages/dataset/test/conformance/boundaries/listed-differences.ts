@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import type { Difference } from "./compare-case.ts";
 
-const page = readFileSync(new URL("../../../../../docs/guide/function-differences.md", import.meta.url), "utf8");
+const page = readFileSync(new URL("../../../../../docs/reference/function-differences.md", import.meta.url), "utf8");
 
 const headings: Partial<Record<Difference["kind"], string>> = {
   rejected: "Errors where Spark has a result",

@@ -90,6 +90,6 @@ export async function warningsOf(work: () => unknown): Promise<readonly string[]
 
 /** True if the table of differences has these words. */
 export function isListed(words: string): boolean {
-  const reference = readFileSync(new URL("../../../../../docs/guide/spark-reference.md", import.meta.url), "utf8");
+  const reference = readFileSync(new URL("../../../../../docs/reference/spark.md", import.meta.url), "utf8");
   return reference.slice(reference.indexOf("## Differences")).includes(words);
 }

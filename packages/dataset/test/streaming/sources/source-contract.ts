@@ -1,4 +1,4 @@
-// The rules that every replayable source keeps. docs/guide/streaming-reference.md#positions states them for users.
+// The rules that every replayable source keeps. docs/reference/streaming.md#positions states them for users.
 // oxlint-disable typescript/no-unsafe-assignment -- the plans are untyped, as in a JavaScript program
 import { cp, mkdir, mkdtemp, rename, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";

@@ -1,4 +1,4 @@
-// Encrypts and authenticates what masters store. docs/contributing/formats.md describes the format.
+// Encrypts and authenticates what masters store. docs/internals/formats.md describes the format.
 import { createCipheriv, createDecipheriv, createHmac, hkdfSync, randomBytes } from "node:crypto";
 
 /** The first bytes of a sealed record. Records of releases up to 0.1.10 are JSON, and begin with `[`. */
