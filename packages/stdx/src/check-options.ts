@@ -1,4 +1,5 @@
 import { problemsOfValues, type Kind } from "./kinds.ts";
+import { isLentField } from "./lent-options.ts";
 import type { Logger } from "./logger.ts";
 import { nearestName, spellingOf } from "./nearest-name.ts";
 
@@ -59,7 +60,8 @@ export function problemOfOptions<Options extends object>(
 }
 
 function isUnknown(name: string, options: object, names: object): boolean {
-  return !Object.hasOwn(names, name) && Object.hasOwn(options, name) && Reflect.get(options, name) !== undefined;
+  if (Object.hasOwn(names, name) || !Object.hasOwn(options, name)) return false;
+  return Reflect.get(options, name) !== undefined && !isLentField(name, options, names);
 }
 
 /** Describes a value that is no object of options. It omits the content, which may be a secret. */
