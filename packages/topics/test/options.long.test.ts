@@ -119,21 +119,6 @@ test("a replicationFactor above the number of servers causes a warning", async (
     ]);
 });
 
-test("openTopic rejects other settings than an existing topic has, and warns of other partitions", async () => {
-  await using topics = await openTopics();
-  const options = { partitions: 2, settings: { "retention.ms": "1e6", "cleanup.policy": "compact, delete" } };
-  expect(
-    await collectWarnings(async () => [await topics.openTopic("t", options), await topics.openTopic("t", options)]),
-  ).toEqual([]);
-  await topics.openTopic("t", { settings: { "cleanup.policy": "delete,compact" } });
-  await expect(topics.openTopic("t", { settings: { "segment.ms": 5 } })).rejects.toThrow(
-    "has segment.ms=604800000; use alterTopic",
-  );
-  expect(await collectWarnings(() => topics.openTopic("t", { partitions: 3 }))).toEqual([
-    expect.stringContaining("has partitions=2; use alterTopic"),
-  ]);
-});
-
 test("null counts as no options, and is an error of ours where a field is required", async () => {
   const none = null as never;
   await using topics = await openTopics(none);

@@ -1,6 +1,5 @@
-import { type ForeignOption, kinds, type OptionNames, type OptionRules, showValue, warnOnce } from "@tutti/stdx";
+import { type ForeignOption, kinds, type OptionNames, type OptionRules, showValue } from "@tutti/stdx";
 import { checkOptions } from "../call-checks.ts";
-import { listSettings } from "../core/topic-settings.ts";
 import { compressions } from "../log/compression.ts";
 import { invalidOptions, TopicsError } from "../topics-error.ts";
 import { failuresOf } from "./producer-failures.ts";
@@ -11,7 +10,6 @@ import type {
   ProducerOptions,
   ReadOptions,
   SendOptions,
-  TopicDescription,
   TopicOptions,
   TopicRecord,
   Topics,
@@ -118,27 +116,6 @@ export function checkOffsetOptions(options: OffsetOptions): void {
   const isolation: unknown = options.isolation ?? "committed";
   if (isolation === "committed" || isolation === "uncommitted") return;
   throw invalidOptions(`topic.fetchOffsets: isolation must be "committed" or "uncommitted", got ${shown(isolation)}`);
-}
-
-/**
- * Throws if `openTopic` asks for other settings than an existing topic has, because those decide which records it
- * keeps. To apply them would undo an operator's `alterTopic`. Another number of partitions loses nothing.
- */
-export function checkExistingTopic(
-  topic: TopicDescription,
-  { partitions, settings }: Pick<TopicOptions<unknown, unknown>, "partitions" | "settings">,
-): void {
-  const partsOf = (list: unknown): string => String(list).replaceAll(" ", "").split(",").toSorted().join();
-  const differing = listSettings(topic.settings).filter(({ name, value }) => {
-    const wanted = settings?.[name] ?? value;
-    return partsOf(wanted) !== partsOf(value) && Number(wanted) !== Number(value);
-  });
-  const keeps = (present: string): string =>
-    `topics.openTopic: topic ${topic.name} exists and has ${present}; use alterTopic to change it, or leave out the option`;
-  if (differing.length > 0)
-    throw invalidOptions(keeps(differing.map(({ name, value }) => `${name}=${value}`).join(", ")));
-  if (partitions !== undefined && partitions !== topic.partitionCount)
-    warnOnce("TUTTI_OPERATION", keeps(`partitions=${topic.partitionCount}`));
 }
 
 export function checkTopicChange(change: TopicChange): void {

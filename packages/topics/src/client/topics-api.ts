@@ -6,8 +6,8 @@ import { unknownTopic } from "../topics-error.ts";
 import { resolveAclFilter, resolveAcls } from "./acl-options.ts";
 import { fetchGroups } from "./administer-groups.ts";
 import { type Backend, beginCall } from "./backend.ts";
+import { checkExistingTopic } from "./check-existing-topic.ts";
 import {
-  checkExistingTopic,
   checkGroupName,
   checkProducerOptions,
   checkTopicChange,

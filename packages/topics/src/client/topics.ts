@@ -405,7 +405,7 @@ export interface TopicOptions<Value, Key> {
   readonly replicationFactor?: number;
   /** True: rejects with `unknown-topic` instead of creating the topic. Default false. */
   readonly mustExist?: boolean;
-  /** Settings of a new topic, with Kafka's names. */
+  /** Settings of a new topic, with Kafka's names. An existing topic must keep at least the records that they keep. */
   readonly settings?: TopicSettings;
   /** Default `text`. */
   readonly value?: AsyncRecordCodec<Value>;
@@ -517,7 +517,8 @@ export interface Topics extends PortableTopics {
   /**
    * Opens a topic. Creates it if it does not exist.
    *
-   * Rejects `settings` that differ from those of an existing topic; `alterTopic` changes them.
+   * An existing topic keeps its settings; `alterTopic` changes them. The call rejects with `invalid-options` if the
+   * topic keeps fewer records than `settings` ask for, as with a shorter retention. Other differences cause a warning.
    */
   openTopic<Value = string, Key = string>(name: string, options?: TopicOptions<Value, Key>): Promise<Topic<Value, Key>>;
   /** The synchronous form of `fetchTopics`. */
