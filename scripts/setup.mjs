@@ -38,9 +38,9 @@ const probe = spawnSync(ownNode, ["--version"]);
 if (probe.error?.code === "ENOENT" || probe.status > 0) rmSync(ownNode, { force: true });
 
 // An older Node.js would fail at the first TypeScript file.
-const isOld = process.versions.node.localeCompare("22.18", "en", { numeric: true }) < 0;
+const isOld = process.versions.node.localeCompare("22.21", "en", { numeric: true }) < 0;
 if (isOld && !existsSync(ownNode)) {
-  console.error(`Tutti requires Node.js 22.18 or newer on this system, got ${process.versions.node}`);
+  console.error(`Tutti requires Node.js 22.21 or newer on this system, got ${process.versions.node}`);
   process.exit(1);
 }
 

@@ -9,7 +9,7 @@ import { requireNodeVersion } from "../tsup.base.ts";
 async function bundle(entry: string): Promise<string> {
   const { outputFiles } = await build({
     entryPoints: [fileURLToPath(new URL(`../packages/${entry}`, import.meta.url))],
-    plugins: [requireNodeVersion({ name: "@tutti/example", engines: { node: ">=22.18" } })],
+    plugins: [requireNodeVersion({ name: "@tutti/example", engines: { node: ">=22.21" } })],
     conditions: ["@tutti/source"],
     platform: "node",
     format: "esm",
@@ -38,7 +38,7 @@ function runWithoutZstd(code: string): string {
 test("an entry that needs zstd names the required version of Node.js", async () => {
   const code = await bundle("topics/src/index.ts");
   expect(runWithoutZstd(code)).toContain(
-    `Error: @tutti/example requires Node.js 22.18 or newer, got ${process.versions.node}`,
+    `Error: @tutti/example requires Node.js 22.21 or newer, got ${process.versions.node}`,
   );
 });
 

@@ -172,7 +172,7 @@ registerHooks({ resolve: (name, context, next) => (name === "node:zlib" ? old : 
   for (const name of ["runtime", "dataset"])
     assert.throws(
       () => run(`${hook} await import("@tutti/${name}");`),
-      /@tutti\/\w+ requires Node\.js 22\.18 or newer/,
+      /@tutti\/\w+ requires Node\.js 22\.21 or newer/,
     );
 });
 

@@ -116,7 +116,7 @@ export function listChecks({ isShort }: { readonly isShort: boolean }): readonly
       name: "node22",
       group: "node22",
       commands: [
-        ["node", "scripts/checks/test-on-node.ts", "22.18.0"],
+        ["node", "scripts/checks/test-on-node.ts", "22.21.0"],
         ["node", "scripts/checks/test-on-node.ts", "22.22.0", "--project=long:*", ...newerNodeTests, ...longOnNode22],
       ],
       tools: ["openssl"],

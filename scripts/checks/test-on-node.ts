@@ -1,4 +1,4 @@
-// Runs the quick tests on another Node.js than that of the workspace: node scripts/checks/test-on-node.ts 22.18.0 [flags of vitest]
+// Runs the quick tests on another Node.js than that of the workspace: node scripts/checks/test-on-node.ts 22.21.0 [flags of vitest]
 import { spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
@@ -6,7 +6,7 @@ import { cachedDirectory, runTool } from "@tutti/testkit";
 
 const root = path.resolve(import.meta.dirname, "../..");
 const [version = "", ...flags] = process.argv.slice(2);
-if (!/^\d+\.\d+\.\d+$/.test(version)) throw new RangeError(`the version must be like 22.18.0, got "${version}"`);
+if (!/^\d+\.\d+\.\d+$/.test(version)) throw new RangeError(`the version must be like 22.21.0, got "${version}"`);
 
 const name = `node-${process.platform}-${process.arch}`;
 const installed = cachedDirectory(`node-${version}`, {

@@ -73,7 +73,7 @@ test.each<[unknown, object, string]>([
 });
 
 test("versions of Node.js that the client does not support are named", async () => {
-  for (const version of ["22.18.0", "23.5.0", "24.5.1"])
+  for (const version of ["22.21.0", "23.5.0", "24.5.1"])
     await expect(loadClient(version)).rejects.toThrow(`requires Node.js 22.22, 24.6 or newer, got ${version}`);
   for (const version of ["22.22.0", "24.6.0", "26.0.0"]) expect(await loadClient(version)).toHaveProperty("Connection");
 });

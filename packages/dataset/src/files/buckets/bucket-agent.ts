@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import type { Agent } from "node:https";
 import { BlockList, isIP } from "node:net";
-import { warnOnce } from "@tutti/stdx";
+import { warnOnce, type HostPort } from "@tutti/stdx";
 import { createSecureAgent } from "../http/secure-agent.ts";
 import { readEnvironment } from "../read-environment.ts";
 
@@ -15,15 +15,13 @@ export async function findBucketAgent(bundle: string | undefined): Promise<Agent
   const exceptions = (env["no_proxy"] ?? env["NO_PROXY"] ?? "").toLowerCase().split(/[\s,]+/);
   const authorities = bundle === undefined ? undefined : await readAuthorities(bundle);
   if (proxy === undefined && authorities === undefined) return undefined;
-  return createSecureAgent({
-    authorities,
-    proxyOf: (host, port) => (exceptions.some((one) => covers(one, { host, port })) ? undefined : proxy),
-  });
+  return createSecureAgent({ authorities, proxy, isDirect: (server) => exceptions.some((one) => covers(one, server)) });
 }
 
 function parseProxy(text: string | undefined): URL | undefined {
   if (text === undefined) return undefined;
-  const url = URL.parse(text.includes("://") ? text : `http://${text}`);
+  // The agent throws for a password with a `%` that starts no escape.
+  const url = URL.parse((text.includes("://") ? text : `http://${text}`).replaceAll(/%(?![\da-f]{2})/gi, "%25"));
   if (url?.protocol === "http:" || url?.protocol === "https:") return url;
   // The value may contain a password.
   warnOnce(
@@ -33,10 +31,9 @@ function parseProxy(text: string | undefined): URL | undefined {
   return undefined;
 }
 
-async function readAuthorities(bundle: string): Promise<readonly string[] | undefined> {
+async function readAuthorities(bundle: string): Promise<string | undefined> {
   const text = await readFile(bundle, "utf8").catch(() => "");
-  if (text.includes("CERTIFICATE-----"))
-    return [...process.getBuiltinModule("node:tls").getCACertificates("default"), text];
+  if (text.includes("CERTIFICATE-----")) return text;
   warnOnce(
     "TUTTI_OPERATION",
     `AWS_CA_BUNDLE or ca_bundle must name a readable file of PEM certificates, got ${bundle}; it is not used`,
@@ -44,8 +41,11 @@ async function readAuthorities(bundle: string): Promise<readonly string[] | unde
   return undefined;
 }
 
-/** True if an entry of `NO_PROXY` means a server: `*`, a domain or an address with an optional port, or a subnet. */
-function covers(entry: string, { host, port }: { readonly host: string; readonly port: number }): boolean {
+/**
+ * True if an entry of `NO_PROXY` means a server: `*`, a domain or an address with an optional port, or a subnet. The
+ * rules of Node.js know no subnets, and there `example.com` does not include its subdomains.
+ */
+function covers(entry: string, { host, port }: HostPort): boolean {
   const [, network = "", bits] = /^(.+)\/(\d+)$/.exec(entry) ?? [];
   const version = isIP(network);
   if (version !== 0) {

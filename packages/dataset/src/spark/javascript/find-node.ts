@@ -94,7 +94,7 @@ async function probe(node: string, { jar, signal }: NodeSearch): Promise<Probed>
   const os = json.os.startsWith("Windows") ? "win32" : json.os.startsWith("Mac") ? "darwin" : json.os.toLowerCase();
   const platform = { os, cpu: cpuNames[json.cpu] ?? json.cpu, libc: json.hasMusl ? "musl" : "glibc" };
   const [version, first, second] = /^v(\d+)\.(\d+)\S*/m.exec(json.output) ?? [];
-  const fits = os !== "win32" && Number(first) === major && (major > 22 || Number(second) >= 18);
+  const fits = os !== "win32" && Number(first) === major && (major > 22 || Number(second) >= 21);
   const fault = version === undefined ? `does not start (${json.output.trim()})` : `is ${version}`;
   return { platform, speculates: json.speculates, fault: fits ? undefined : fault };
 }

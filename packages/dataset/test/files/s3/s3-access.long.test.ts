@@ -1,10 +1,14 @@
 import { once } from "node:events";
 import { writeFile } from "node:fs/promises";
 import { createServer } from "node:http";
+import https from "node:https";
 import { connect, type AddressInfo, type Server, type Socket } from "node:net";
 import { createServer as createTlsServer } from "node:tls";
+import { inspect } from "node:util";
 import { makeCertificate } from "@tutti/testkit";
-import { afterAll, beforeEach, expect, test, vi } from "vitest";
+import { afterAll, beforeEach, expect, onTestFinished, test, vi } from "vitest";
+import { callHttp } from "../../../src/files/http/http-client.ts";
+import { createSecureAgent } from "../../../src/files/http/secure-agent.ts";
 import { collectWarnings } from "../../collect-warnings.ts";
 import { openWithFolder } from "../../open-with-folder.ts";
 import { stubS3 } from "./stub-s3.ts";
@@ -33,10 +37,18 @@ const securePort = await portOf(
 
 /** The targets of the tunnels that the proxy has opened. */
 let tunnels: string[] = [];
+/** The connections on which the proxy has rejected a login. Like Squid, it keeps them open for another attempt. */
+const rejected = new Set<Socket>();
+
+function reject(socket: Socket): void {
+  rejected.add(socket);
+  sockets.push(socket.on("error", () => undefined).on("end", () => rejected.delete(socket)));
+  socket.resume().write("HTTP/1.1 407 No\r\ncontent-length: 0\r\n\r\n");
+}
+
 const proxyPort = await portOf(
   createServer().on("connect", ({ url = "", headers }, socket: Socket) => {
-    if (headers["proxy-authorization"] !== `Basic ${btoa("me:p@ss")}`)
-      return void socket.end("HTTP/1.1 407 No\r\n\r\n");
+    if (headers["proxy-authorization"] !== `Basic ${btoa("me:p@ss")}`) return reject(socket);
     tunnels.push(url);
     socket.write("HTTP/1.1 200 OK\r\n\r\n");
     forward(socket, securePort);
@@ -93,10 +105,41 @@ test("the certificate of the store is verified inside the tunnel", async () => {
 });
 
 test("an error names the proxy that rejects the tunnel, and not its password", async () => {
-  useProxy("me:mistyped");
-  const message = await count().then(String, String);
+  useProxy("me:mistyped%");
+  const message = await count().then(String, (thrown) => inspect(thrown, { depth: null }));
   expect(message).toMatch(/the proxy http:\/\/127.0.0.1:\d+ did not connect to localhost:\d+: it responded with 407/);
   expect(message).not.toContain("mistyped");
+  await expect.poll(() => rejected.size).toBe(0);
+});
+
+test("the authority of the global agent holds inside the tunnel, and beside AWS_CA_BUNDLE", async () => {
+  const before = https.globalAgent;
+  https.globalAgent = new https.Agent({ ca: certificate.cert });
+  onTestFinished(() => void (https.globalAgent = before));
+  await writeFile(`${directory}/other.pem`, makeCertificate().cert);
+  useProxy("me:p%40ss");
+  vi.stubEnv("AWS_CA_BUNDLE", `${directory}/other.pem`);
+  expect(await count()).toBe(1);
+  expect(tunnels).not.toEqual([]);
+});
+
+test("an error names the proxy that closes the connection", async () => {
+  const closing = createServer().on("connect", (_, socket: Socket) => socket.end());
+  await once(closing.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void closing.close());
+  const proxy = new URL(`http://me:secret@127.0.0.1:${(closing.address() as AddressInfo).port}`);
+  const secureAgent = createSecureAgent({ authorities: undefined, proxy, isDirect: () => false });
+  await expect(callHttp(`https://localhost:${securePort}`, { secureAgent })).rejects.toThrow(
+    `the proxy ${proxy.origin} did not connect to localhost:${securePort}: `,
+  );
+});
+
+test.each(["22.20.0", "23.11.0", "24.4.1"])("Node.js %s fails instead of bypassing the proxy", async (node) => {
+  const { versions } = process;
+  Object.defineProperty(process, "versions", { value: { ...versions, node } });
+  onTestFinished(() => void Object.defineProperty(process, "versions", { value: versions }));
+  useProxy(`me:${node}`);
+  await expect(count()).rejects.toThrow(`HTTPS_PROXY requires Node.js 22.21, 24.5 or newer, got ${node}`);
 });
 
 test.each([
