@@ -1,6 +1,4 @@
 import { readFile, rm, writeFile } from "node:fs/promises";
-import { get as getHttp, type IncomingMessage } from "node:http";
-import { get as getHttps } from "node:https";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import {
@@ -10,6 +8,7 @@ import {
   renameWithRetry,
   syncDirectory,
 } from "@tutti/stdx/files";
+import { sendHttp, silenceCode, type HttpResponse } from "@tutti/stdx/http";
 import { CoordError } from "../coord-error.ts";
 import {
   decodeApacheSnapshot,
@@ -41,55 +40,35 @@ interface AdminServer {
   readonly silenceMsMax: number;
 }
 
-/**
- * Returns a response whose body has arrived. `fetch` would give up after five minutes of silence, whatever the limit
- * is.
- */
-async function download(url: URL, { authorization, silenceMsMax }: AdminServer): Promise<Response> {
-  const silence = new AbortController();
-  const timer = setTimeout(() => silence.abort(), silenceMsMax);
-  try {
-    const get = url.protocol === "https:" ? getHttps : getHttp;
-    const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      get(url, { headers: { authorization }, signal: silence.signal }, resolve).on("error", reject);
-    });
-    timer.refresh();
-    const chunks: Uint8Array[] = [];
-    for await (const chunk of response) {
-      chunks.push(chunk as Uint8Array);
-      timer.refresh();
-    }
-    const headers = Object.entries(response.headers).map(([name, value]): [string, string] => [name, String(value)]);
-    return new Response(Buffer.concat(chunks), { status: response.statusCode ?? 0, headers });
-  } catch (cause) {
-    const limit = silence.signal.aborted ? ` for ${silenceMsMax} ms; use another server, or raise --timeout-ms` : "";
+async function download(url: URL, { authorization, silenceMsMax }: AdminServer): Promise<HttpResponse> {
+  return await sendHttp(url, { headers: { authorization }, silenceMsMax }).catch((cause: NodeJS.ErrnoException) => {
+    const limit =
+      cause.code === silenceCode ? ` for ${silenceMsMax} ms; use another server, or raise --timeout-ms` : "";
     throw new CoordError("connection-lost", `no response from ${url.origin}${limit}`, { cause });
-  } finally {
-    clearTimeout(timer);
-  }
+  });
 }
 
-async function request(server: AdminServer, command: string): Promise<Response> {
+async function request(server: AdminServer, command: string): Promise<HttpResponse> {
   let url = new URL(`/commands/${command}`, server.admin);
   const { origin } = url;
   let response = await download(url, server);
-  for (let count = 0; count < redirectsMax && !response.ok && response.headers.has("location"); count += 1) {
-    url = new URL(response.headers.get("location") ?? "", url);
+  for (let count = 0; count < redirectsMax && response.status >= 300 && response.headers.location; count += 1) {
+    url = new URL(response.headers.location, url);
     response = await download(url, url.origin === origin ? server : { ...server, authorization: "" });
   }
-  if (response.ok) return response;
-  const { status } = response;
+  const { status, body } = response;
+  if (status < 300) return response;
   const why = status === 403 || status === 401 ? "auth-failed" : status === 503 ? "connection-lost" : "unimplemented";
-  throw new CoordError(
-    why,
-    `${url.origin} responded with status ${status}: ${(await response.text()).trim().slice(0, 2000)}`,
-  );
+  throw new CoordError(why, `${url.origin} responded with status ${status}: ${body.toString().trim().slice(0, 2000)}`);
 }
 
 /** Throws if a server that does not confirm its snapshots has no leader. Earlier releases send one nevertheless. */
 async function checkServing(server: AdminServer): Promise<void> {
-  const response = await request(server, "isro");
-  const { error, read_only: isReadOnly } = (await response.json()) as { error?: string | null; read_only?: boolean };
+  const { body } = await request(server, "isro");
+  const { error, read_only: isReadOnly } = JSON.parse(body.toString()) as {
+    error?: string | null;
+    read_only?: boolean;
+  };
   if (!error && isReadOnly !== true) return;
   throw new CoordError(
     "connection-lost",
@@ -98,9 +77,10 @@ async function checkServing(server: AdminServer): Promise<void> {
 }
 
 async function fetchState(server: AdminServer, allowsStale: boolean): Promise<SnapshotState> {
-  const response = await request(server, allowsStale ? "snapshot?stale=true" : "snapshot");
-  const bytes = new Uint8Array(await response.arrayBuffer());
-  const zxid = response.headers.get("last_zxid") ?? "";
+  const { headers, body } = await request(server, allowsStale ? "snapshot?stale=true" : "snapshot");
+  // `slice` of a Buffer would not copy.
+  const bytes = new Uint8Array(body.buffer, body.byteOffset, body.length);
+  const zxid = String(headers["last_zxid"] ?? "");
   if (!/^(0x[\da-f]+|\d+)$/i.test(zxid)) {
     const start = JSON.stringify(new TextDecoder().decode(bytes.subarray(0, 200)));
     throw new CoordError(

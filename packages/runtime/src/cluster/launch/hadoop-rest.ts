@@ -1,6 +1,7 @@
 import { setTimeout as delay } from "node:timers/promises";
+import type { HttpBody } from "@tutti/stdx/http";
 import { RuntimeError } from "../../runtime-error.ts";
-import { httpCall, type HttpBody, type HttpResult } from "./http-call.ts";
+import { httpCall, type HttpResult } from "./http-call.ts";
 
 interface HadoopRequest {
   readonly method: string;

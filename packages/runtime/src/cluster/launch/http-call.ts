@@ -1,15 +1,8 @@
-import { createReadStream } from "node:fs";
-import type { IncomingHttpHeaders, IncomingMessage } from "node:http";
 import type { RequestOptions } from "node:https";
-import { text } from "node:stream/consumers";
 import { setTimeout as delay } from "node:timers/promises";
+import { sendHttp, type HttpBody, type HttpResponse } from "@tutti/stdx/http";
 
-/** A string, or the content of a local file. */
-export type HttpBody = string | { readonly file: string };
-
-export interface HttpResult {
-  readonly status: number;
-  readonly headers: IncomingHttpHeaders;
+export interface HttpResult extends Omit<HttpResponse, "body"> {
   readonly text: string;
 }
 
@@ -46,17 +39,7 @@ function pauseSecondsOf({ status, headers, text: body }: HttpResult): number {
   return status >= 500 ? (asked ?? Infinity) : Infinity;
 }
 
-/** `fetch` takes no certificate authority, and fails on the status 100 of Hadoop's DataNodes. */
 async function send(url: URL, options: RequestOptions, body: HttpBody): Promise<HttpResult> {
-  const { request } = url.protocol === "https:" ? await import("node:https") : await import("node:http");
-  const response = await new Promise<IncomingMessage>((resolve, reject) => {
-    const sending = request(url, { ...options, timeout: silenceMsMax }, resolve).on("error", reject);
-    sending.on("timeout", () => sending.destroy(new Error(`no response for ${silenceMsMax} ms`)));
-    if (typeof body === "string") sending.end(body);
-    else {
-      const file = createReadStream(body.file).on("error", (error) => sending.destroy(error));
-      file.pipe(sending).on("close", () => file.destroy());
-    }
-  });
-  return { status: response.statusCode ?? 0, headers: response.headers, text: await text(response) };
+  const { body: content, ...head } = await sendHttp(url, { ...options, body, silenceMsMax });
+  return { ...head, text: content.toString() };
 }
