@@ -8,7 +8,7 @@ const edges =
 /** From the top to the bottom. */
 const runtimeLayers = ["executor/", "threads/(pool|inside)/", "threads/[^/]+$", "calls/", "jobs/", "blocks/"];
 
-const bundledForSpark = "node_modules/(@bufbuild/protobuf|@connectrpc|@uwdata)/";
+const bundledForSpark = "node_modules/(@bufbuild/protobuf|@connectrpc|@uwdata)/|^packages/spark-wire/";
 
 /** The build replaces the module that uses them by the text of the masters' page. */
 const buildOfPage = "node_modules/(preact|esbuild)/";
@@ -136,7 +136,8 @@ export default {
         path: "^packages/",
         pathNot: [
           "^packages/$1/",
-          "^packages/[^/]+/src/index\\.ts$",
+          "^packages/[^/]+/src/(index|internal)\\.ts$",
+          "^packages/spark-wire/",
           "^packages/[^/]+/src/(server|recipes|testing|sim|check|cluster|tables|files|sockets)/index\\.ts$",
           "^packages/link/src/(short-wait|owned-directory)\\.ts$",
           "^packages/stdx/src/wait-at-most\\.ts$",
@@ -198,6 +199,7 @@ export default {
         pathNot: [
           "^packages/dataset/src/(spark/|spark-worker\\.ts|shell/run-shell\\.ts)",
           "^packages/connectors/src/hbase/protobuf\\.ts",
+          "^packages/spark-wire/",
         ],
       },
       to: { path: ["^packages/dataset/src/spark/", bundledForSpark] },

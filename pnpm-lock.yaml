@@ -12,6 +12,7 @@ overrides:
   '@tutti/link': workspace:*
   '@tutti/compression': workspace:*
   '@tutti/runtime': workspace:*
+  '@tutti/spark-wire': workspace:*
   '@tutti/stdx': workspace:*
   '@tutti/testkit': workspace:*
   '@tutti/topics': workspace:*
@@ -84,6 +85,9 @@ importers:
       '@tutti/link':
         specifier: workspace:*
         version: link:packages/link
+      '@tutti/spark-wire':
+        specifier: workspace:*
+        version: link:packages/spark-wire
       '@tutti/stdx':
         specifier: workspace:*
         version: link:packages/stdx
@@ -549,6 +553,9 @@ importers:
       '@tutti/link':
         specifier: workspace:*
         version: link:../link
+      '@tutti/spark-wire':
+        specifier: workspace:*
+        version: link:../spark-wire
       '@tutti/stdx':
         specifier: workspace:*
         version: link:../stdx
@@ -623,6 +630,12 @@ importers:
         version: 11.3.0
     linkDirectory: false
     publishDirectory: staged
+
+  packages/spark-wire:
+    dependencies:
+      '@bufbuild/protobuf':
+        specifier: 2.17.0
+        version: 2.17.0
 
   packages/stdx: {}
 

@@ -15,6 +15,7 @@ overrides:
   "@tutti/link": workspace:*
   "@tutti/compression": workspace:*
   "@tutti/runtime": workspace:*
+  "@tutti/spark-wire": workspace:*
   "@tutti/stdx": workspace:*
   "@tutti/testkit": workspace:*
   "@tutti/topics": workspace:*

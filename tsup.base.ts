@@ -23,7 +23,7 @@ export interface PackageBuild {
 }
 
 /** Private packages, bundled into the published packages that use them. */
-const own = ["@tutti/stdx", "@tutti/link", "@tutti/compression"];
+const own = ["@tutti/stdx", "@tutti/link", "@tutti/compression", "@tutti/spark-wire"];
 
 /** The fields of a `package.json` that the message for an old Node.js names. */
 export interface EngineManifest {

@@ -119,6 +119,6 @@ export default defineConfig({
       { extends: true as const, test: { name: "isolated", include: [isolated] } },
       { extends: true as const, test: { name: "plants", include: [plants] } },
     ],
-    coverage: { provider: "v8", include: ["packages/*/src/**/*.ts"], exclude: ["**/spark/wire/**"] },
+    coverage: { provider: "v8", include: ["packages/*/src/**/*.ts"], exclude: ["packages/spark-wire/**"] },
   },
 });

@@ -17,7 +17,7 @@ const datasetLayers: readonly (readonly string[])[] = [
   ["kafka/", "znodes/", "dstream/", "mapreduce/", "tables/", "reader-call/"],
   ["spark/"],
   ["shell/"],
-  ["index.ts", "worker.ts", "spark-worker.ts"],
+  ["index.ts", "internal.ts", "worker.ts", "spark-worker.ts"],
 ];
 
 type Exceptions = Readonly<Record<string, readonly string[]>>;

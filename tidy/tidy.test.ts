@@ -12,7 +12,7 @@ const sources = globSync(
 );
 
 /** True for code that a tool writes. */
-const isGenerated = (file: string): boolean => file.startsWith("packages/dataset/src/spark/wire/");
+const isGenerated = (file: string): boolean => file.startsWith("packages/spark-wire/src/");
 
 test("every source file is tidy", () => {
   const findings = sources

@@ -170,9 +170,11 @@ function checkEntries(project: Project, { manifest, entries }: PublishedPackage)
 /** Writes the modules of a library that infers all types of a package, and returns their names. */
 function writeLibrary(project: Project, { name, entries }: PublishedPackage): readonly string[] {
   const library = inferringLibrary(readFileSync(path.join(root, `api/${name}.md`), "utf8"));
-  return entries.map(({ specifier }) => {
-    const file = `${specifier.replaceAll(/\W/g, "_")}.ts`;
-    project.write(file, library.get(specifier) ?? assert.fail(`api/${name}.md lacks ${specifier}`));
-    return file;
-  });
+  return entries
+    .filter(({ isInternal }) => !isInternal)
+    .map(({ specifier }) => {
+      const file = `${specifier.replaceAll(/\W/g, "_")}.ts`;
+      project.write(file, library.get(specifier) ?? assert.fail(`api/${name}.md lacks ${specifier}`));
+      return file;
+    });
 }

@@ -8,6 +8,7 @@ export default packageConfig({
     "src/index.ts",
     "src/dstream/index.ts",
     "src/graph/index.ts",
+    "src/internal.ts",
     "src/kafka/index.ts",
     "src/mapreduce/index.ts",
     "src/ml/index.ts",

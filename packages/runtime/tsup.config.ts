@@ -6,7 +6,7 @@ import { pinEntry } from "../../scripts/build/pin-entry.ts";
 import { joinChunks, packageConfig } from "../../tsup.base.ts";
 import { loadPage } from "./src/cluster/web/page.ts";
 
-const imported = { index: "src/index.ts", "cluster/index": "src/cluster/index.ts" };
+const imported = { index: "src/index.ts", internal: "src/internal.ts", "cluster/index": "src/cluster/index.ts" };
 const started = { "thread-worker": "src/threads/inside/thread-worker.ts", tutti: "src/cluster/cli/main.ts" };
 
 /** Puts the text of the masters' page in place of the module that bundles its files. */
@@ -37,7 +37,7 @@ const pinThreadWorker: Plugin = pinEntry("thread-worker", () => "export {};");
 
 export default packageConfig({
   entry: { ...imported, ...started },
-  esbuildPlugins: [inlinePage, lazyAcorn, joinChunks(), pinThreadWorker, lateFiles({})],
+  esbuildPlugins: [inlinePage, lazyAcorn, joinChunks({ roots: ["src/internal.ts"] }), pinThreadWorker, lateFiles({})],
   // As a dependency, every thread would load it. Its licence is in NOTICE.
   bundled: [/^eventemitter3$/],
 });

@@ -19,10 +19,9 @@ const { config } = ts.readConfigFile(path.join(root, "tsconfig.json"), (file) =>
 const { options } = ts.parseJsonConfigFileContent({ ...config, files: [], include: [] }, ts.sys, root);
 
 function reportOf(published: PublishedPackage): string {
-  const entries = published.entries.map(({ specifier, source }) => ({
-    specifier,
-    file: path.join(root, published.folder, source),
-  }));
+  const entries = published.entries
+    .filter(({ isInternal }) => !isInternal)
+    .map(({ specifier, source }) => ({ specifier, file: path.join(root, published.folder, source) }));
   const program = ts.createProgram(
     entries.map(({ file }) => file),
     { ...options, noEmit: true },
@@ -34,11 +33,18 @@ function reportOf(published: PublishedPackage): string {
     if (module === undefined) throw new Error(`${file} is no module`);
     const lines = checker
       .getExportsOfModule(module)
+      .filter((symbol) => !isHidden(symbol))
       .toSorted((left, right) => (left.name < right.name ? -1 : 1))
       .map((symbol) => describe(checker, symbol));
     return `## ${specifier}\n\n\`\`\`ts\n${lines.join("\n")}\n\`\`\`\n`;
   });
   return `# What ${published.manifest.name} offers\n\nWritten by \`npm run generate\`.\n\n${sections.join("\n")}`;
+}
+
+/** True if the entry marks the export as internal, so that the published declarations lack it. */
+function isHidden({ declarations: [declaration] = [] }: ts.Symbol): boolean {
+  const statement = ts.findAncestor(declaration, ts.isExportDeclaration);
+  return statement?.getFullText().includes("/** @internal */") === true;
 }
 
 /** Describes a symbol and its members, one per line. */

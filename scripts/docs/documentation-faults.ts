@@ -19,10 +19,11 @@ export interface DocumentationFault {
   readonly lacks: string;
 }
 
-/** Returns the faults of an export and of its members. Exports and members with `@internal` have none. */
+/** Returns the faults of an export and of its members. Members with `@internal` have none. */
 export function documentationFaults(checker: ts.TypeChecker, symbol: ts.Symbol): DocumentationFault[] {
   const [declaration] = symbol.declarations ?? [];
-  if (declaration === undefined || isInternal(symbol)) return [];
+  if (declaration === undefined) return [];
+  if (isInternal(symbol)) return [{ name: symbol.name, declaration, lacks: "its place in the entry /internal" }];
   const folder = /\/packages\/([^/]+)\/src\//.exec(declaration.getSourceFile().fileName)?.[1] ?? "";
   const isCore = coreInterfaces[folder]?.includes(symbol.name) === true;
   const faultsOf = (one: ts.Symbol, name: string): DocumentationFault[] => {

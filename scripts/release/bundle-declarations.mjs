@@ -1,12 +1,12 @@
 // @ts-check
 // Joins the declarations that tsc has emitted for a package. docs/internals/design/0007-declarations.md explains the layout.
-import { mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { rollup } from "rollup";
 import { dts } from "rollup-plugin-dts";
 import { root } from "./published-packages.mjs";
 
-/** @import { Manifest, PublishedPackage } from "./published-packages.mjs" */
+/** @import { Entry, Manifest, PublishedPackage } from "./published-packages.mjs" */
 
 const sharedFile = "dist/internal/declarations.d.ts";
 
@@ -18,14 +18,15 @@ const sharedFile = "dist/internal/declarations.d.ts";
  */
 export async function bundleDeclarations({ name, folder, manifest, entries }, emitted) {
   const installed = Object.keys({ ...manifest.dependencies, ...manifest.peerDependencies });
-  const input = Object.fromEntries(
-    entries.map(({ source, types }) => [path.posix.normalize(types), declarationsOf(path.join(emitted, name, source))]),
-  );
+  /** @type {(entry: Entry) => string} */
+  const fileOf = ({ source }) => declarationsOf(path.join(emitted, name, source));
+  const input = Object.fromEntries(entries.map((entry) => [path.posix.normalize(entry.types), fileOf(entry)]));
+  for (const entry of entries) hideInternalExports(fileOf(entry), entry);
   /** @type {(specifier: string, importer: string | undefined) => string | false} */
   const resolveId = (specifier, importer) => {
     if (importer === undefined) return specifier;
     // Generated JavaScript has its own declarations, which tsc does not copy. No public type uses them.
-    if (specifier.endsWith(".js")) return false;
+    if (specifier.startsWith("@tutti/spark-wire/")) return false;
     if (specifier.startsWith(".")) return declarationsOf(path.join(importer, "..", specifier));
     const [scope, other = "", entry = ""] = specifier.split("/");
     const isBundled = scope === "@tutti" && !installed.includes(`@tutti/${other}`);
@@ -35,7 +36,7 @@ export async function bundleDeclarations({ name, folder, manifest, entries }, em
     input,
     plugins: [{ name: "emitted-declarations", resolveId }, dts()],
     onwarn({ code, message }) {
-      if (code !== "UNUSED_EXTERNAL_IMPORT") throw new Error(message);
+      if (code !== "UNUSED_EXTERNAL_IMPORT" && code !== "EMPTY_BUNDLE") throw new Error(message);
     },
   });
   const { output } = await bundle.generate({
@@ -57,6 +58,15 @@ export async function bundleDeclarations({ name, folder, manifest, entries }, em
   }
   write("dist/internal/types.d.ts", 'export type * from "./declarations.js";\n');
   write("dist/internal/types.js", "export {};\n");
+}
+
+/**
+ * Removes the exports that only Tutti uses from the declarations of an entry, because editors offer the exports of all entries.
+ * @type {(file: string, entry: Entry) => void}
+ */
+function hideInternalExports(file, { isInternal }) {
+  const shown = isInternal ? "" : readFileSync(file, "utf8").replaceAll(/^\/\*\* @internal \*\/\nexport .*\n/gm, "");
+  writeFileSync(file, `${shown}export {};\n`);
 }
 
 /** @type {(source: string) => string} */

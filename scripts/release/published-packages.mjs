@@ -22,6 +22,7 @@ import { fileURLToPath } from "node:url";
  * @property {string} specifier The name that users import.
  * @property {string} source Relative to the package, as is `types`.
  * @property {string} types
+ * @property {boolean} isInternal True if only Tutti's other packages import the entry.
  */
 
 /**
@@ -65,7 +66,8 @@ function readPackage(name) {
   const entries = Object.entries(manifest.exports).flatMap(([key, target]) => {
     if (typeof target === "string") return [];
     const { [sourceCondition]: source, types } = target;
-    return source && types ? [{ specifier: path.posix.join(manifest.name, key), source, types }] : [];
+    const specifier = path.posix.join(manifest.name, key);
+    return source && types ? [{ specifier, source, types, isInternal: key === "./internal" }] : [];
   });
   return { name, folder, tarballName: `tutti-${name}-${manifest.version}.tgz`, manifest, entries };
 }

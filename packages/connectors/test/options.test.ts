@@ -37,6 +37,5 @@ test("every function that takes options rejects an unknown one", async () => {
   const inherited = Object.keys(calls).map((name) => name.replace("DeltaOperations", "DeltaTable"));
   // Only dataset calls these.
   const opened = ["Cassandra", "Delta", "HBase", "Iceberg", "Mysql", "Postgres"].map((store) => `${store}Table.open`);
-  const tasks = ["readCassandraSplit", "readHBaseSplit", "writeCassandraRows", "writePostgresRows"];
-  expect(await uncheckedOptions("connectors", calls as never, [...inherited, ...opened, ...tasks])).toEqual([]);
+  expect(await uncheckedOptions("connectors", calls as never, [...inherited, ...opened])).toEqual([]);
 });

@@ -90,57 +90,11 @@ export { counterOf, epochOf, formatZxid, type Zxid, zxidOf } from "./core/zxid.t
 export { type SlotPaxosOptions } from "./core/slot-paxos/slot-paxos-options.ts";
 export { type ZabOptions } from "./core/zab/zab-options.ts";
 
-// Exports below this line are for the other packages and for authors of protocols. Semantic versioning does not cover
-// them.
-export {
-  type Apply,
-  type CoreEvent,
-  type Effects,
-  type Epochs,
-  type Fatal,
-  type LinkId,
-  type LossReason,
-  type Outcome,
-  type PendingWrite,
-  type Send,
-  type Token,
-  type Write,
-} from "./core/effects.ts";
-export { type AcceptedEntry } from "./core/accepted-entry.ts";
-export { type Entry, type NodeId, type ProposalRequest, type Snapshot } from "./core/entry.ts";
-export { type RecoveredLog } from "./core/log-mirror.ts";
-export {
-  type LeaderMessage,
-  type LearnerMessage,
-  type MemberState,
-  type Notification,
-  type Session,
-  type ReplicaMessage,
-  type ZabMessage,
-} from "./core/messages.ts";
-export { type SlotMessage } from "./core/slot-paxos/slot-messages.ts";
+// For authors of protocols and transports. Semantic versioning does not cover the exports below this line.
+export { type LinkId, type LossReason } from "./core/effects.ts";
+export { type Entry, type NodeId, type Snapshot } from "./core/entry.ts";
+export { type ReplicaMessage } from "./core/messages.ts";
 export { majority, type QuorumSystem } from "./core/quorum.ts";
-export {
-  type CoreStatus,
-  type Input,
-  type LeaderHooks,
-  type MembershipView,
-  type Prepared,
-  type RecoveredState,
-  type ReplicaCore,
-} from "./core/replica-core.ts";
-export { createZabCore } from "./driver/checked-cores.ts";
-export { type ZabCoreOptions } from "./core/zab/zab-core.ts";
+export { type CoreStatus } from "./core/replica-core.ts";
 export { type ZabLimits, type ZabTiming } from "./core/zab/zab-options.ts";
-export { type EnsembleProgram, isConfirmed, printRows } from "./operator/command-context.ts";
-export { readStoredState } from "./operator/inspect-storage.ts";
-export { type EnsembleTarget } from "./operator/ensemble-client.ts";
-export { runEnsembleCommand } from "./operator/run-ensemble-command.ts";
-export { type AddressFormat, createServerRoster, type ServerRoster } from "./operator/server-roster.ts";
-export { voteMetrics } from "./operator/ensemble-votes.ts";
-export { warnOfOtherOwner } from "./operator/directory-owner.ts";
-export { isOutOfFiles } from "./log/is-shortage.ts";
-export { FileShortage } from "./driver/file-shortage.ts";
-export { startWithSpace, surviveFullDisk } from "./operator/survive-full-disk.ts";
-export { startWhenResolved } from "./operator/start-when-resolved.ts";
 export type { Logger } from "./ports/logger.ts";

@@ -9,7 +9,6 @@ import {
   createMemoryNetwork,
   createProposer,
   createTcpTransport,
-  createZabCore,
   defineMachine,
   type Machine,
   majority,
@@ -27,6 +26,7 @@ import {
   takeSnapshot,
   zab,
 } from "../src/index.ts";
+import { createZabCore } from "../src/internal.ts";
 import {
   createSimDisk,
   createSimWorld,
@@ -119,16 +119,8 @@ test("every function that takes options rejects an unknown one", async () => {
     shrinkScenario: (unknown) => shrinkScenario(scenario, { run: async () => "fails", runsMax: 1, ...unknown }),
     checkLinearizability: (unknown) => checkLinearizability(counterModel(), [], unknown),
   };
-  // These destructure a value: a ballot, a violation, or the context of a command or a server. They have no options.
-  expect(
-    await uncheckedOptions("consensus", calls, [
-      "surviveFullDisk",
-      "formatBallot",
-      "drawHistory",
-      "isConfirmed",
-      "printRows",
-    ]),
-  ).toEqual([]);
+  // These destructure a value: a ballot or a violation. They have no options.
+  expect(await uncheckedOptions("consensus", calls, ["formatBallot", "drawHistory"])).toEqual([]);
 });
 
 test("functions and the methods of a replica reject a surplus argument", async () => {

@@ -5,7 +5,8 @@
  *
  * @module
  */
-import { runNative, type TaskContext } from "@tutti/runtime";
+import type { TaskContext } from "@tutti/runtime";
+import { runNative } from "@tutti/runtime/internal";
 import { explainAddon } from "./explain-addon.ts";
 import type { FrameEngineOptions } from "./duckdb/stages/engine-options.ts";
 import type { ParquetRange } from "./duckdb/scan/parquet/parquet-rows.ts";

@@ -1,4 +1,5 @@
-import { urlBeside, type TaskModule } from "@tutti/runtime";
+import type { TaskModule } from "@tutti/runtime";
+import { urlBeside } from "@tutti/runtime/internal";
 
 /**
  * Module with the tasks of this package. Executors load it. It is next to this file in the sources and in the build.

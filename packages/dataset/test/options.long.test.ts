@@ -30,7 +30,8 @@ import { Job, mapReduce } from "../src/mapreduce/index.ts";
 import * as ml from "../src/ml/index.ts";
 import { connectSpark } from "../src/spark/index.ts";
 import { memorySink, stream, streamRows } from "../src/streaming/index.ts";
-import { removeIfEmpty, storage } from "../src/tables/index.ts";
+import { storage } from "../src/tables/index.ts";
+import { removeIfEmpty } from "../src/internal.ts";
 import { znodeSink, znodeSource } from "../src/znodes/index.ts";
 import { openWithFolder } from "./open-with-folder.ts";
 import { playServer } from "./spark/played-server.ts";
@@ -367,9 +368,6 @@ test("every function with options rejects an unknown option", async () => {
     "SparkTable.open",
     "SparkWriter.sqlOf",
     "ZnodeSink.write",
-    "askDeltaJar",
-    "signForAws",
-    "numberedNames",
   ];
   expect(await uncheckedOptions("dataset", calls, [...ofOtherPackages, ...withoutOptions])).toEqual([]);
 });

@@ -23,12 +23,8 @@
  *
  * @module
  */
-// For users.
 export { broadcast, type Broadcast, type BroadcastShipment, type CapturedBroadcast } from "./broadcast/broadcast.ts";
 export type { BroadcastPayload } from "./broadcast/payload.ts";
-export { captureClosures, type CapturedClosures } from "./shipping/closure/capture/capture.ts";
-export type { ModuleReference } from "./shipping/closure/graph/graph.ts";
-export { reviveClosures } from "./shipping/closure/rebuild/revive.ts";
 export { withBindings } from "./shipping/closure/capture/bindings.ts";
 export { createExecutor, type ExecutorOptions } from "./executor/create-executor.ts";
 export { createPool, type Pool, type PoolOptions, type PoolStats } from "./executor/create-pool.ts";
@@ -77,27 +73,3 @@ export type {
 export type { TaskContext, TaskFunction, TaskInput, TaskMemory, TaskMeter, TaskNote, TaskOutput } from "./core/task.ts";
 export { RuntimeError, type RuntimeErrorCode, type RuntimeErrorOptions } from "./runtime-error.ts";
 export type { Refusal, RefusalReason } from "./runtime-error.ts";
-
-// For our other packages. Each has the tag `@internal`, which keeps it out of the API reference.
-export { runCallback, runNative, runNativeSync, type NativeCall } from "./threads/native-calls.ts";
-export { threadPoolSize } from "./threads/thread-pool-size.ts";
-export { urlBeside } from "./jobs/module-file.ts";
-export { declareReading } from "./shipping/effects/effect-search.ts";
-export { findComparison, onlyReads, provesReading } from "./shipping/effects/only-reads.ts";
-export { returnsArrayLiteral } from "./shipping/closure/syntax/returns-array-literal.ts";
-export { decodeRows, encodeGraph, encodeRows, markPlainTuples } from "./codec/rows-codec.ts";
-export { copyRows } from "./codec/row-copier.ts";
-export { packClasses, unpackClasses, type Packed } from "./codec/pack-classes.ts";
-export { packValue, restoreKinds, type DroppedKinds, type PackedValue } from "./codec/pack-value.ts";
-export { cloneValue, copyValue } from "./codec/copy-value.ts";
-export { deserializeValue } from "./codec/deserialize-value.ts";
-export { CollectionPacer } from "./blocks/collection-pacer.ts";
-export { stateOfInstance } from "./codec/registered-classes.ts";
-export { registerValueClass } from "./codec/value-classes.ts";
-export { reviveError } from "./jobs/portable-error.ts";
-export { ownPlatform } from "./hosted/check-platform.ts";
-export type { HostedProgram, HostedReport, HostedStage, Platform } from "./hosted/hosted-code.ts";
-export { createHostedDriver, type HostedCode, type HostedDriver, type HostedJob } from "./hosted/hosted-driver.ts";
-export { openHostedTasks, type HostedTask, type HostedTasks } from "./hosted/hosted-tasks.ts";
-export { pinFunctions, type PinnedFunctions } from "./shipping/closure/rebuild/pin-functions.ts";
-export { inspectingOnce, type Inspection } from "./shipping/closure/graph/inspector-session.ts";

@@ -1,7 +1,8 @@
 import { setFlagsFromString } from "node:v8";
 import { runInThisContext } from "node:vm";
 import { expect, test } from "vitest";
-import { cloneValue, packValue, registerClass } from "../src/index.ts";
+import { registerClass } from "../src/index.ts";
+import { cloneValue, packValue } from "../src/internal.ts";
 
 setFlagsFromString("--allow-natives-syntax");
 const isUnboxed = runInThisContext("(list) => %HasDoubleElements(list)") as (list: unknown) => boolean;

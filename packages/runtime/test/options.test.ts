@@ -20,9 +20,9 @@ import {
   createPool,
   createThreadExecutor,
   type JobGraph,
-  runNative,
   traceJobs,
 } from "../src/index.ts";
+import { runNative } from "../src/internal.ts";
 import { writeFolder } from "./shipping/project/write-folder.ts";
 
 /** A job that fails its validation, after the check of the options. So no call needs a worker. */
@@ -100,13 +100,8 @@ test("every function that takes options rejects an unknown one", async () => {
     "startMaster, speculation": async (unknown) => (await startMaster({ coord, speculation: unknown })).close(),
     startWorker: async (unknown) => (await startWorker({ coord, slotCount: 1, ...unknown })).close(),
   };
-  const internal: string[] = [];
-  // A registration lasts for its process, so `stored/classes.isolated.test.ts` checks it. `unpackClasses` takes data.
-  internal.push("registerClass", "unpackClasses");
-  // Only dataset calls these.
-  internal.push("cloneValue", "copyValue", "encodeRows", "provesReading", "restoreKinds");
-  // An executor builds on these two and passes on options that it has checked under its own name.
-  expect(await uncheckedOptions("runtime", calls, ["createHostedDriver", "HostedDriver.run", ...internal])).toEqual([]);
+  // A registration lasts for its process, so `stored/classes.isolated.test.ts` checks it.
+  expect(await uncheckedOptions("runtime", calls, ["registerClass"])).toEqual([]);
 });
 
 test("functions and the methods of an executor reject a surplus argument", async () => {

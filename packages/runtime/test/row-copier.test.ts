@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { copyRows, createInProcessExecutor } from "../src/index.ts";
+import { createInProcessExecutor } from "../src/index.ts";
+import { copyRows } from "../src/internal.ts";
 
 const copied = <T>(...rows: readonly T[]): T[] => [...copyRows(rows)].flat() as T[];
 

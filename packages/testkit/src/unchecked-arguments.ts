@@ -1,5 +1,3 @@
-import { globSync, readFileSync } from "node:fs";
-import { fileURLToPath } from "node:url";
 import { apiMembers, errorOf } from "./api-members.ts";
 
 /** Returns the most parameters that an overload in a line of the API report has. Infinity: it has a rest parameter. */
@@ -14,15 +12,6 @@ function parameterCount(type: string): number {
   return Math.max(...lists.map(countOf));
 }
 
-/** Returns the functions that a package exports only for our other packages. */
-function internalFunctions(packageName: string): ReadonlySet<string> {
-  const files = globSync(fileURLToPath(new URL(`../../${packageName}/src/**/*.ts`, import.meta.url)));
-  const declaration = /@internal[^/]*\/\nexport (?:async )?function\*? (\w+)/g;
-  return new Set(
-    files.flatMap((file) => Array.from(readFileSync(file, "utf8").matchAll(declaration), ([, name]) => name!)),
-  );
-}
-
 /**
  * Calls functions with one argument more than `api/<packageName>.md` lists. Returns the names of those that do not
  * reject it, or that take another number. `owners` has an object for each interface to check, and the package's exports
@@ -34,9 +23,8 @@ export async function uncheckedArguments(
   exceptions: RegExp,
 ): Promise<string[]> {
   const problems: string[] = [];
-  const internal = internalFunctions(packageName);
   for (const { owner, name, fullName, type, isConstant } of apiMembers(packageName)) {
-    if (owners[owner] === undefined || name === "toString" || internal.has(fullName)) continue;
+    if (owners[owner] === undefined || name === "toString") continue;
     const method: unknown = Reflect.get(owners[owner], name);
     const count = parameterCount(type);
     if (typeof method !== "function" || isConstant || !Number.isFinite(count) || exceptions.test(fullName)) continue;

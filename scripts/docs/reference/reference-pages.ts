@@ -171,7 +171,7 @@ function overviewText(): string {
     "## Signatures",
     signatureNote,
     "## Internals",
-    "Exports with `@internal` in their comment serve Tutti's other packages and its workers. They are not listed here, and may change in any release.",
+    "The entries `/internal` and members with `@internal` in their comment serve Tutti's other packages. They are not listed here, and may change in any release.",
   ]);
 }
 

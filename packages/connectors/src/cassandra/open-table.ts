@@ -1,5 +1,5 @@
 import type { OpenTable, RowScan, ScanRequest } from "@tutti/dataset";
-import { numberedNames } from "@tutti/dataset/tables";
+import { numberedNames } from "@tutti/dataset/internal";
 import { taskFunction } from "../shared/task-function.ts";
 import type { CheckedOptions } from "./cassandra-options.ts";
 import { columnConversion, describeTable, fieldOf, type CqlColumn, type CqlTable } from "./describe-table.ts";

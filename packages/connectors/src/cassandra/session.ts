@@ -4,7 +4,7 @@ import { isError } from "@tutti/stdx";
 import { loadDriver } from "../shared/load-driver.ts";
 import { withRetries } from "../shared/with-retries.ts";
 import type { Cluster } from "./cassandra-options.ts";
-import { untilAborted } from "@tutti/dataset/tables";
+import { untilAborted } from "@tutti/dataset/internal";
 import { shareClient } from "./share-client.ts";
 
 export type Driver = typeof import("cassandra-driver");

@@ -1,5 +1,5 @@
 import type { DataFrame, FrameSource, QueryOptions, Shape } from "@tutti/dataset";
-import { isOnSpark } from "@tutti/dataset/tables";
+import { isOnSpark } from "@tutti/dataset/internal";
 import { invalidArgument } from "../shared/check-store-options.ts";
 import { valuesOf } from "./operations/assignments.ts";
 import { changeRows, readTarget } from "./operations/change-rows.ts";

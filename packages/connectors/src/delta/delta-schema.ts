@@ -1,5 +1,5 @@
 import { DatasetError, type DataType, type Field, type Schema, type StoredName } from "@tutti/dataset";
-import { parseType, typeText } from "@tutti/dataset/tables";
+import { parseType, typeText } from "@tutti/dataset/internal";
 import type { Metadata } from "./log/actions.ts";
 import { findByName } from "../shared/find-by-name.ts";
 

@@ -1,5 +1,5 @@
 import { timestamp, type DataType, type Schema, type WrittenTableFile } from "@tutti/dataset";
-import { microsOf } from "@tutti/dataset/tables";
+import { microsOf } from "@tutti/dataset/internal";
 import { findByName } from "../shared/find-by-name.ts";
 import type { Metadata } from "./log/actions.ts";
 import { fieldsOf, partitionFieldsOf, type DeltaField } from "./delta-schema.ts";

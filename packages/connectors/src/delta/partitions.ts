@@ -1,5 +1,5 @@
 import type { DataType } from "@tutti/dataset";
-import { keyOfText } from "@tutti/dataset/tables";
+import { keyOfText } from "@tutti/dataset/internal";
 import type { AddFile, Metadata } from "./log/actions.ts";
 import { dataTypeOf, isPadded, mappingModeOf, partitionFieldsOf, storedNameOf } from "./delta-schema.ts";
 

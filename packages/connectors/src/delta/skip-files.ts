@@ -1,5 +1,5 @@
 import type { DataType, TableFilter } from "@tutti/dataset";
-import { constantRange, keyOfText, mayMeet, type RangeKey, type ValueRange } from "@tutti/dataset/tables";
+import { constantRange, keyOfText, mayMeet, type RangeKey, type ValueRange } from "@tutti/dataset/internal";
 import type { AddFile } from "./log/actions.ts";
 import { parseStatistics, type FileStatistics } from "./file-statistics.ts";
 

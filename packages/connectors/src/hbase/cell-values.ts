@@ -1,7 +1,7 @@
 // The encodings of HBase's class `Bytes`. Dates and timestamps are milliseconds in a long, as in Spark's connector.
 import { isUtf8 } from "node:buffer";
 import { DatasetError, timestamp, type Field, type Timestamp } from "@tutti/dataset";
-import { typeText } from "@tutti/dataset/tables";
+import { typeText } from "@tutti/dataset/internal";
 import {
   bytesOfDecimal,
   bytesOfInteger,

@@ -6,7 +6,7 @@ import {
   type ScanRequest,
   type TableFile,
 } from "@tutti/dataset";
-import { listTableFiles, parseType, prunePartitions } from "@tutti/dataset/tables";
+import { listTableFiles, parseType, prunePartitions } from "@tutti/dataset/internal";
 import { warnOnce } from "@tutti/stdx";
 import {
   getPartitionNames,

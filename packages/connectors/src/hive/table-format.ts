@@ -1,5 +1,5 @@
 import { DatasetError, type DelimitedFormat } from "@tutti/dataset";
-import { hiveTextFormat } from "@tutti/dataset/tables";
+import { hiveTextFormat } from "@tutti/dataset/internal";
 import type { StorageDescriptor, TableDescriptor } from "./metastore.ts";
 
 export function unsupported(name: string, what: string): DatasetError {

@@ -1,5 +1,5 @@
 import type { FilterValue, Timestamp } from "@tutti/dataset";
-import { murmurHash3 } from "@tutti/dataset/tables";
+import { murmurHash3 } from "@tutti/dataset/internal";
 import { dayMs } from "./stored-values.ts";
 
 /** Applies the transform `bucket[count]`. undefined: buckets of this type are not used to skip files. */

@@ -1,5 +1,5 @@
 import { DatasetError, type DataType, type Schema, type StoredName } from "@tutti/dataset";
-import { parseType } from "@tutti/dataset/tables";
+import { parseType } from "@tutti/dataset/internal";
 import { warnOnce } from "@tutti/stdx";
 import type { LiveFile } from "./manifests.ts";
 import { defaultText, valueText } from "./stored-values.ts";

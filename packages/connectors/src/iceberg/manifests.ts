@@ -1,5 +1,6 @@
 import { DatasetError } from "@tutti/dataset";
-import { avroRecords, isRejectedLoan, storage, throwIfAborted } from "@tutti/dataset/tables";
+import { storage, throwIfAborted } from "@tutti/dataset/tables";
+import { avroRecords, isRejectedLoan } from "@tutti/dataset/internal";
 import { messageOf } from "../shared/with-retries.ts";
 import type { StoredValue } from "./stored-values.ts";
 import { unsupported, type IcebergVersion } from "./table-metadata.ts";

@@ -1,5 +1,6 @@
 import { DatasetError, type DatasetErrorCode } from "@tutti/dataset";
-import { callService, hasOwnLogin, signForAws, throwIfAborted } from "@tutti/dataset/tables";
+import { throwIfAborted } from "@tutti/dataset/tables";
+import { callService, hasOwnLogin, signForAws } from "@tutti/dataset/internal";
 import { warnOnce } from "@tutti/stdx";
 import { connectionLost, messageOf, reconnectMsOf } from "../shared/with-retries.ts";
 import { namePartsOf, type IcebergCatalogOptions } from "./iceberg-options.ts";

@@ -1,7 +1,7 @@
 // A filter on a column is tested against the column's statistics, and against each partition field that is derived from
 // it.
 import type { DataType, TableFilter } from "@tutti/dataset";
-import { keyOfText, mayMeet, type RangeKey, type ValueRange } from "@tutti/dataset/tables";
+import { keyOfText, mayMeet, type RangeKey, type ValueRange } from "@tutti/dataset/internal";
 import { bucketOf } from "./bucket-of.ts";
 import { dataTypeOf } from "./iceberg-schema.ts";
 import { statisticOf, type FileRecord, type Manifest } from "./manifests.ts";

@@ -1,6 +1,6 @@
 import { Readable } from "node:stream";
 import { DatasetError, type CsvBatch, type Field, type ReadTask, type Schema } from "@tutti/dataset";
-import { typeText } from "@tutti/dataset/tables";
+import { typeText } from "@tutti/dataset/internal";
 import type { Connection as Client, FieldPacket } from "mysql2";
 import { invalidArgument } from "../shared/check-store-options.ts";
 import { unfitMark, wireFormOf, type WireForm } from "./column-types.ts";

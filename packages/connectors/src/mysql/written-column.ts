@@ -1,5 +1,5 @@
 import { DatasetError, type DataType, type Field } from "@tutti/dataset";
-import { typeText } from "@tutti/dataset/tables";
+import { typeText } from "@tutti/dataset/internal";
 import type { ServerColumn } from "./column-types.ts";
 import { literal } from "./sql-text.ts";
 

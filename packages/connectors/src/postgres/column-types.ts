@@ -1,5 +1,5 @@
 import { DatasetError, type DataType, type Field } from "@tutti/dataset";
-import { typeText } from "@tutti/dataset/tables";
+import { typeText } from "@tutti/dataset/internal";
 
 /** A type of PostgreSQL. Domains are replaced by their base types. */
 export interface ServerType {

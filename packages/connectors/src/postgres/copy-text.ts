@@ -1,6 +1,6 @@
 // The text format of `COPY`.
 import { DatasetError, type DataType, type Row } from "@tutti/dataset";
-import { jsonTextWith } from "@tutti/dataset/tables";
+import { jsonTextWith } from "@tutti/dataset/internal";
 import { arrayText, valueText } from "./value-text.ts";
 import type { WrittenColumn } from "./written-column.ts";
 

@@ -1,5 +1,5 @@
 import type { FilterValue, TableFilter } from "@tutti/dataset";
-import { constantRange, mayMeet } from "@tutti/dataset/tables";
+import { constantRange, mayMeet } from "@tutti/dataset/internal";
 import type { ServerColumn } from "./catalog.ts";
 import { dataTypeOf } from "./column-types.ts";
 import { literal, quoted } from "./sql-names.ts";

@@ -9,7 +9,7 @@ import {
   type TableFilter,
   type TableQuery,
 } from "@tutti/dataset";
-import { numberedNames } from "@tutti/dataset/tables";
+import { numberedNames } from "@tutti/dataset/internal";
 import { warnOnce } from "@tutti/stdx";
 import { taskFunction } from "../shared/task-function.ts";
 import {

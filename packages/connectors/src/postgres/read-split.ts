@@ -1,5 +1,5 @@
 import { DatasetError, type CsvBatch, type ReadTask } from "@tutti/dataset";
-import { typeText } from "@tutti/dataset/tables";
+import { typeText } from "@tutti/dataset/internal";
 import { deadlineSignal } from "@tutti/stdx";
 import { unfitMark } from "./column-types.ts";
 import { copyOut } from "./copy-out.ts";

@@ -1,5 +1,5 @@
 import type { DatasetError, DatasetErrorCode } from "@tutti/dataset";
-import { sparkStringText } from "@tutti/dataset/tables";
+import { sparkStringText } from "@tutti/dataset/internal";
 import { invalidArgument } from "./check-store-options.ts";
 
 /** Returns the error for an option or a guarantee that Spark does not have. */

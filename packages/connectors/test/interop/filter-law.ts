@@ -13,7 +13,7 @@ import {
   type Field,
   type Row,
 } from "@tutti/dataset";
-import { typeText } from "@tutti/dataset/tables";
+import { typeText } from "@tutti/dataset/internal";
 import type { Tally } from "@tutti/testkit";
 import fc from "fast-check";
 

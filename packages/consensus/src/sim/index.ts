@@ -29,18 +29,11 @@ export { createTrace, type Trace } from "./trace.ts";
 export { createTorment, type Torment, type TormentOptions } from "./faults/torment.ts";
 
 // Types that the exports above use.
-export { type Epochs, type LinkId, type Send, type Token, type Write } from "../core/effects.ts";
+export { type LinkId } from "../core/effects.ts";
 export { type Configuration, type LoggedConfiguration, type Members } from "../core/configuration.ts";
-export { type Entry, type NodeId, type ProposalRequest, type Snapshot } from "../core/entry.ts";
-export {
-  type LeaderMessage,
-  type LearnerMessage,
-  type MemberState,
-  type Notification,
-  type Session,
-  type ReplicaMessage,
-} from "../core/messages.ts";
-export { type CoreStatus, type MembershipView, type Prepared } from "../core/replica-core.ts";
+export { type Entry, type NodeId, type Snapshot } from "../core/entry.ts";
+export { type ReplicaMessage } from "../core/messages.ts";
+export { type CoreStatus } from "../core/replica-core.ts";
 export { type QuorumSystem } from "../core/quorum.ts";
 export { type Zxid } from "../core/zxid.ts";
 export { type ZabLimits, type ZabOptions, type ZabTiming } from "../core/zab/zab-options.ts";

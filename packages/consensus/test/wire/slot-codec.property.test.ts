@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import type { SlotMessage } from "../../src/index.ts";
+import type { SlotMessage } from "../../src/internal.ts";
 import { decodeMessage, encodeMessage } from "../../src/wire/replica-codec.ts";
 
 const count = fc.maxSafeNat();

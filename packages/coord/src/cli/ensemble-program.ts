@@ -1,4 +1,4 @@
-import type { EnsembleProgram } from "@tutti/consensus";
+import type { EnsembleProgram } from "@tutti/consensus/internal";
 import { addressFormat } from "../server/state/config-node.ts";
 import { describeSource } from "../server/state/import-data.ts";
 import { locateData } from "../server/state/locate-data.ts";

@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 import { once } from "node:events";
 import { parseArgs } from "node:util";
-import { runEnsembleCommand } from "@tutti/consensus";
+import { runEnsembleCommand } from "@tutti/consensus/internal";
 import { runProgram, shutdownSignal } from "@tutti/stdx/server";
 import { ensembleProgram } from "./ensemble-program.ts";
 import { runBackup } from "./run-backup.ts";

@@ -1,6 +1,7 @@
 import { access, readFile } from "node:fs/promises";
 import { dirname, isAbsolute, join } from "node:path";
-import type { EnsembleTarget, TransportTls } from "@tutti/consensus";
+import type { TransportTls } from "@tutti/consensus";
+import type { EnsembleTarget } from "@tutti/consensus/internal";
 import { readTextSecret } from "@tutti/stdx/server";
 import { parseJaasUsers } from "./jaas.ts";
 import { CoordError } from "../coord-error.ts";

@@ -1,5 +1,5 @@
 import { parseArgs } from "node:util";
-import { warnOfOtherOwner } from "@tutti/consensus";
+import { warnOfOtherOwner } from "@tutti/consensus/internal";
 import { hasApacheLogs, importDataDirectory } from "../server/state/import-data.ts";
 import { hasData, locateConfiguredData } from "../server/state/locate-data.ts";
 import { describeState } from "./describe-state.ts";

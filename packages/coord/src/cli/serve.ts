@@ -1,4 +1,4 @@
-import { startWhenResolved, startWithSpace } from "@tutti/consensus";
+import { startWhenResolved, startWithSpace } from "@tutti/consensus/internal";
 import { formatAddress, isLoopback } from "@tutti/stdx";
 import { makePrivateDirectory } from "@tutti/stdx/files";
 import type { AuditEntry } from "../ports/server-event.ts";

@@ -1,4 +1,4 @@
-import { declareReading } from "@tutti/runtime";
+import { declareReading } from "@tutti/runtime/internal";
 import { DatasetError } from "../base/dataset-error.ts";
 import { createRdd } from "../rdd/api/create-rdd.ts";
 import { checkRdd, RddHandle } from "../rdd/api/rdd-handle.ts";

@@ -2,7 +2,7 @@
 //
 // `countByWindow` needs one number of each batch. But `rddOf` reaches the lines as far back as the longest window, and
 // a window computes a lost cache from them again. Both are rare, so the RDD of an old batch reads its rows from a file.
-import { decodeRows, encodeRows } from "@tutti/runtime";
+import { decodeRows, encodeRows } from "@tutti/runtime/internal";
 import { messageOf } from "@tutti/stdx";
 import { OwnedFiles } from "../files/owned-files.ts";
 import { createRdd } from "../rdd/api/create-rdd.ts";

@@ -5,7 +5,7 @@
 // Shuffles and copies take records and tuples apart, so `current` would leave `visits`. But they treat a `Map` as a
 // whole. So a state that holds an object twice is boxed in a `Map`, except while the program's functions have it.
 import { types } from "node:util";
-import { copyRows, declareReading } from "@tutti/runtime";
+import { copyRows, declareReading } from "@tutti/runtime/internal";
 
 export type StatePair = readonly [key: unknown, state: unknown];
 

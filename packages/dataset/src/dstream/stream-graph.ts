@@ -1,4 +1,5 @@
-import { findComparison, type AnyFunction } from "@tutti/runtime";
+import type { AnyFunction } from "@tutti/runtime";
+import { findComparison } from "@tutti/runtime/internal";
 import { warnOnce, type WarningCode } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import type { Context } from "../context.ts";

@@ -1,4 +1,4 @@
-import { declareReading } from "@tutti/runtime";
+import { declareReading } from "@tutti/runtime/internal";
 import type { Rdd } from "../rdd/api/rdd.ts";
 import { keepRows, type KeptRows } from "./keep-rows.ts";
 import type { WindowShape } from "./stream-node.ts";

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { CollectionPacer } from "@tutti/runtime";
+import { CollectionPacer } from "@tutti/runtime/internal";
 import { openSharedDirectory, type FragmentDirectory } from "./fragment-directory.ts";
 
 /** Removes a file when nothing reaches its owner. */

@@ -1,4 +1,4 @@
-import { declareReading } from "@tutti/runtime";
+import { declareReading } from "@tutti/runtime/internal";
 import { DatasetError } from "../base/dataset-error.ts";
 import { shorten } from "../base/shorten.ts";
 import { createTaskRegistry } from "../base/queries/task-registry.ts";

@@ -1,5 +1,5 @@
 // Many functions change their accumulator, so each task and each key starts with its own clone of the zero value.
-import { cloneValue, packClasses, packValue, type PackedValue } from "@tutti/runtime";
+import { cloneValue, packClasses, packValue, type PackedValue } from "@tutti/runtime/internal";
 import { DatasetError } from "../base/dataset-error.ts";
 import { shorten } from "../base/shorten.ts";
 import { createTaskRegistry } from "../base/queries/task-registry.ts";

@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import { crc32 } from "node:zlib";
 import { DatasetError } from "../base/dataset-error.ts";
 import type { SessionFields, SparkSession } from "./session.ts";
-import type { AddArtifactsRequestSchema } from "./wire/base_pb.js";
+import type { AddArtifactsRequestSchema } from "@tutti/spark-wire/base";
 
 const chunkBytes = 256 * 1024;
 

@@ -16,7 +16,7 @@ import type { SparkSession } from "./session.ts";
 import { settingOf, withSettings } from "./settings.ts";
 import { isRejectedByAnalysis } from "./spark-error.ts";
 import type { SparkQueries, SparkQuery } from "./spark-queries.ts";
-import { SetOperation_SetOpType as SetOpType } from "./wire/relations_pb.js";
+import { SetOperation_SetOpType as SetOpType } from "@tutti/spark-wire/relations";
 import { tableWrite } from "./write-operation.ts";
 
 interface TableSave {

@@ -4,8 +4,8 @@ import { createClient, type Client, type Interceptor } from "@connectrpc/connect
 import { formatAddress, isLoopback } from "@tutti/stdx";
 import { untilAborted } from "../base/aborted.ts";
 import { DatasetError } from "../base/dataset-error.ts";
-import type { SparkConnectService } from "./wire/base_pb.js";
-import { SparkConnectService as service } from "./wire/base_pb.js";
+import type { SparkConnectService } from "@tutti/spark-wire/base";
+import { SparkConnectService as service } from "@tutti/spark-wire/base";
 import { checkHeaders, type SparkAddress } from "./connection-string.ts";
 
 /** A bearer token, or a function that returns one. It is called for each request, so that tokens can be renewed. */

@@ -31,7 +31,7 @@ import { createSparkEngine } from "./spark-engine.ts";
 import { SparkQueries, type SparkHost } from "./spark-queries.ts";
 import { createSparkRunner } from "./spark-runner.ts";
 import { zoneInProcess } from "./time-zone.ts";
-import { AnalyzePlanRequest_Explain_ExplainMode as ExplainMode } from "./wire/base_pb.js";
+import { AnalyzePlanRequest_Explain_ExplainMode as ExplainMode } from "@tutti/spark-wire/base";
 
 /** Options of a connection to Spark. */
 export interface SparkOptions extends JavaScriptOptions, Pick<ContextOptions, "logger" | "failOnWarnings"> {

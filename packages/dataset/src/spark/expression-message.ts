@@ -8,7 +8,7 @@ import {
   Expression_Cast_EvalMode as EvalMode,
   type Expression_LiteralSchema,
   type ExpressionSchema,
-} from "./wire/expressions_pb.js";
+} from "@tutti/spark-wire/expressions";
 
 export type ExpressionInit = MessageInitShape<typeof ExpressionSchema>;
 type LiteralValueInit = NonNullable<MessageInitShape<typeof Expression_LiteralSchema>["literalType"]>;

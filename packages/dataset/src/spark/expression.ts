@@ -22,7 +22,7 @@ import {
   Expression_Window_WindowFrame_FrameType as FrameType,
   type Expression_SortOrderSchema,
   type Expression_Window_WindowFrame_FrameBoundarySchema,
-} from "./wire/expressions_pb.js";
+} from "@tutti/spark-wire/expressions";
 
 export type SortOrderInit = MessageInitShape<typeof Expression_SortOrderSchema>;
 type BoundaryInit = MessageInitShape<typeof Expression_Window_WindowFrame_FrameBoundarySchema>;

@@ -5,7 +5,7 @@ import type { RelationInit } from "./relation.ts";
 import { rowsToArrow } from "./rows-to-arrow.ts";
 import type { SparkSession } from "./session.ts";
 import { schemaJson } from "./spark-type.ts";
-import { LocalRelationSchema } from "./wire/relations_pb.js";
+import { LocalRelationSchema } from "@tutti/spark-wire/relations";
 
 /** Larger rows are uploaded once, and named in each plan. The server refuses requests of 128 MiB. */
 const inlineBytesMax = 1024 * 1024;

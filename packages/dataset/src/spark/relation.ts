@@ -7,14 +7,14 @@ import { splitAtCalls } from "./javascript/calling-projection.ts";
 import { isJsCall } from "./javascript/lifted-columns.ts";
 import type { Pipe } from "./javascript/pipes.ts";
 import { newViewName, withViews } from "./text-views.ts";
-import { SubqueryExpression_SubqueryType as SubqueryType } from "./wire/expressions_pb.js";
+import { SubqueryExpression_SubqueryType as SubqueryType } from "@tutti/spark-wire/expressions";
 import {
   Aggregate_GroupType as GroupType,
   Join_JoinType as JoinType,
   RelationCommonSchema,
   RelationSchema,
   SetOperation_SetOpType as SetOpType,
-} from "./wire/relations_pb.js";
+} from "@tutti/spark-wire/relations";
 
 export type RelationInit = MessageInitShape<typeof RelationSchema>;
 

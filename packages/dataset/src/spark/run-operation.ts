@@ -14,8 +14,8 @@ import {
   InterruptRequest_InterruptType as InterruptType,
   type ExecutePlanResponse,
   type PlanSchema,
-} from "./wire/base_pb.js";
-import type { CommandSchema } from "./wire/commands_pb.js";
+} from "@tutti/spark-wire/base";
+import type { CommandSchema } from "@tutti/spark-wire/commands";
 
 export type PlanInit = MessageInitShape<typeof PlanSchema>;
 

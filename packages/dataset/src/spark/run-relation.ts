@@ -8,8 +8,8 @@ import type { RelationInit } from "./relation.ts";
 import { commandOf, rootOf, runOperation, type OperationOptions } from "./run-operation.ts";
 import type { SparkSession } from "./session.ts";
 import { schemaOfType } from "./spark-type.ts";
-import { WriteOperation_SaveMode as Mode } from "./wire/commands_pb.js";
-import type { DataType as SparkType } from "./wire/types_pb.js";
+import { WriteOperation_SaveMode as Mode } from "@tutti/spark-wire/commands";
+import type { DataType as SparkType } from "@tutti/spark-wire/types";
 import type { WriteInit } from "./write-operation.ts";
 
 export async function analyzeSchema(

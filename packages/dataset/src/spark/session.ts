@@ -7,7 +7,7 @@ import { throwIfAborted } from "../base/aborted.ts";
 import type { Channel } from "./channel.ts";
 import { createRetries, type Retries } from "./retries.ts";
 import { failureOf, fromSpark } from "./spark-error.ts";
-import type { AnalyzePlanRequestSchema, AnalyzePlanResponse } from "./wire/base_pb.js";
+import type { AnalyzePlanRequestSchema, AnalyzePlanResponse } from "@tutti/spark-wire/base";
 
 /** Fields that all requests of a session have. */
 export interface SessionFields {

@@ -24,7 +24,7 @@ import { isStoredColumn } from "./stored-column.ts";
 import { schemaOfTable } from "./tables/open-tables.ts";
 import { writeTable } from "./tables/write-table.ts";
 import { ViewTurns } from "./text-views.ts";
-import { AnalyzePlanRequest_Explain_ExplainMode as ExplainMode } from "./wire/base_pb.js";
+import { AnalyzePlanRequest_Explain_ExplainMode as ExplainMode } from "@tutti/spark-wire/base";
 import { fileWrite, fileWriterOptions, type WriteInit } from "./write-operation.ts";
 
 /** Runs analysed plans on a Spark cluster. */

@@ -2,7 +2,7 @@ import { Code, ConnectError } from "@connectrpc/connect";
 import { fromBinary } from "@bufbuild/protobuf";
 import { isError } from "@tutti/stdx";
 import { DatasetError, type DatasetErrorCode } from "../base/dataset-error.ts";
-import { ErrorInfoSchema } from "./wire/error_info_pb.js";
+import { ErrorInfoSchema } from "@tutti/spark-wire/error_info";
 
 /** Codes of Spark's error conditions, by how their names begin. The first one that fits counts. */
 const codes: readonly (readonly [code: DatasetErrorCode, conditions: string])[] = [

@@ -21,7 +21,7 @@ import type { JarClient } from "./javascript/jar-client.ts";
 import { replaceFiles } from "./overwrite-files.ts";
 import { withSettings } from "./settings.ts";
 import { zoneInProcess } from "./time-zone.ts";
-import type { ConfigRequest_OperationSchema, ConfigResponse } from "./wire/base_pb.js";
+import type { ConfigRequest_OperationSchema, ConfigResponse } from "@tutti/spark-wire/base";
 
 /**
  * Sends the commands of Spark SQL to the cluster, with the views, variables and functions of the program that they use.

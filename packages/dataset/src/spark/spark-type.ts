@@ -2,7 +2,7 @@ import type { MessageInitShape } from "@bufbuild/protobuf";
 import { DatasetError } from "../base/dataset-error.ts";
 import { mapPartTypes, type DataType, type Field, type Schema } from "../plan/data-type.ts";
 import { sparkTypeText } from "../plan/parse/parse-type.ts";
-import type { DataType as SparkType, DataType_StructField, DataTypeSchema } from "./wire/types_pb.js";
+import type { DataType as SparkType, DataType_StructField, DataTypeSchema } from "@tutti/spark-wire/types";
 
 export type SparkTypeInit = MessageInitShape<typeof DataTypeSchema>;
 

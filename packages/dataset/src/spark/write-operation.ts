@@ -13,7 +13,7 @@ import {
   WriteOperation_SaveMode as Mode,
   WriteOperation_SaveTable_TableSaveMethod as SaveMethod,
   type WriteOperationSchema,
-} from "./wire/commands_pb.js";
+} from "@tutti/spark-wire/commands";
 
 export type WriteInit = MessageInitShape<typeof WriteOperationSchema>;
 

@@ -1,5 +1,5 @@
 import { createDay } from "@tutti/stdx";
-import { registerValueClass } from "@tutti/runtime";
+import { registerValueClass } from "@tutti/runtime/internal";
 import { checkArguments } from "../base/call-checks.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import { isAfterMonthEnd } from "../base/values/month-end.ts";

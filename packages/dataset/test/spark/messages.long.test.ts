@@ -8,7 +8,7 @@ import type { FunctionEntry } from "../../src/plan/functions/function-entry.ts";
 import { functionNames, functionOf } from "../../src/plan/functions/registry.ts";
 import type { PlanNode } from "../../src/plan/plan-node.ts";
 import { compileRelation } from "../../src/spark/relation.ts";
-import { RelationSchema } from "../../src/spark/wire/relations_pb.js";
+import { RelationSchema } from "@tutti/spark-wire/relations";
 import { formsOf, withColumns } from "../conformance/boundaries/generate-cases.ts";
 import { specialForms } from "../conformance/boundaries/special-forms.ts";
 import { newerQueries, newerViews } from "../plan/sql/newer-syntax.ts";

@@ -6,8 +6,8 @@ import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { Code, ConnectError, type HandlerContext, type ServiceImpl } from "@connectrpc/connect";
 import { connectNodeAdapter } from "@connectrpc/connect-node";
 import { rowsToArrow } from "../../src/spark/rows-to-arrow.ts";
-import { SparkConnectService, type ExecutePlanResponseSchema } from "../../src/spark/wire/base_pb.js";
-import { ErrorInfoSchema } from "../../src/spark/wire/error_info_pb.js";
+import { SparkConnectService, type ExecutePlanResponseSchema } from "@tutti/spark-wire/base";
+import { ErrorInfoSchema } from "@tutti/spark-wire/error_info";
 
 export type ResponseInit = MessageInitShape<typeof ExecutePlanResponseSchema>;
 

@@ -6,7 +6,7 @@ import type { FrameSession } from "../../src/frame/session/frame-session.ts";
 import type { PlanNode } from "../../src/plan/plan-node.ts";
 import { checkDepth } from "../../src/spark/check-depth.ts";
 import { compileRelation } from "../../src/spark/relation.ts";
-import { RelationSchema } from "../../src/spark/wire/relations_pb.js";
+import { RelationSchema } from "@tutti/spark-wire/relations";
 
 const tutti = createContext();
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { decimal, struct, t } from "../../src/index.ts";
-import { prunePartitions } from "../../src/tables/index.ts";
+import { prunePartitions } from "../../src/internal.ts";
 
 test("a partition whose decimal is rounded to the filter's value is kept", () => {
   const { schema } = struct({ m: t.decimal(5, 2) });

@@ -20,13 +20,6 @@ import { ColumnWriter } from "./write-columns.ts";
 
 /**
  * Encodes rows into one portable block. Throws `cannot-travel` if decoding would not give the same value.
- *
- * ```ts
- * import { decodeRows, encodeRows } from "@tutti/runtime";
- *
- * const bytes = encodeRows([{ id: 1, name: "Ada" }, { id: 2, name: "Ben" }]);
- * console.log(decodeRows(bytes)[1]); // => { id: 2, name: 'Ben' }
- * ```
  * @internal
  */
 export function encodeRows(rows: readonly unknown[]): Uint8Array {
@@ -86,12 +79,6 @@ export function writeRows(writer: ByteWriter, rows: readonly unknown[], form: Bl
 
 /**
  * The inverse of {@link encodeRows}.
- *
- * ```ts
- * import { decodeRows, encodeRows } from "@tutti/runtime";
- *
- * console.log(decodeRows(encodeRows([1n, 2n]))); // => [ 1n, 2n ]
- * ```
  * @internal
  */
 export function decodeRows(bytes: Uint8Array): unknown[] {

@@ -119,6 +119,6 @@ function ownDependencies(folder: string, { entry, omitted, packages }: PackageSe
   const loaded = loadedPackages();
   return [
     ...wanted,
-    ...Object.keys(devDependencies).filter((one) => /^@tutti\/(?:stdx|link|lz4)$/.test(one) || loaded.has(one)),
+    ...Object.keys(devDependencies).filter((one) => /^@tutti\/(?:stdx|link|compression)$/.test(one) || loaded.has(one)),
   ];
 }

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { captureClosures, type broadcast } from "../../src/index.ts";
+import type { broadcast } from "../../src/index.ts";
+import { captureClosures } from "../../src/internal.ts";
 
 test("a broadcast of a second copy of the package is captured as a broadcast", async () => {
   const specifier = "../../src/broadcast/broadcast.ts?copy";

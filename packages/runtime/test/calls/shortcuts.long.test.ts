@@ -4,15 +4,8 @@ import { getEnvironmentData, setEnvironmentData } from "node:worker_threads";
 import { createPrng, type Prng } from "@tutti/stdx";
 import { scaledSeeds } from "@tutti/testkit";
 import { expect, test, vi } from "vitest";
-import {
-  captureClosures,
-  createExecutor,
-  reportProgress,
-  reviveClosures,
-  type CallOptions,
-  type Executor,
-  type RuntimeError,
-} from "../../src/index.ts";
+import { createExecutor, reportProgress, type CallOptions, type Executor, type RuntimeError } from "../../src/index.ts";
+import { captureClosures, reviveClosures } from "../../src/internal.ts";
 
 /** A generated call. `held`: it is given up while it waits behind a call that blocks the thread. */
 interface Step {

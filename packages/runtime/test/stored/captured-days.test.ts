@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { isMarkedDay } from "@tutti/stdx";
 import { expect, test } from "vitest";
-import { reviveClosures } from "../../src/index.ts";
+import { reviveClosures } from "../../src/internal.ts";
 
 const sample = JSON.parse(readFileSync(new URL("captured-days.json", import.meta.url), "utf8")) as { closures: string };
 

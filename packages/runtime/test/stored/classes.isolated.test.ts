@@ -1,7 +1,8 @@
 // A detached job stores its functions and its rows. A registration lasts for its process, so this file has its own.
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { decodeRows, registerClass, reviveClosures } from "../../src/index.ts";
+import { registerClass } from "../../src/index.ts";
+import { decodeRows, reviveClosures } from "../../src/internal.ts";
 
 const sample = JSON.parse(readFileSync(new URL("classes.json", import.meta.url), "utf8")) as Record<string, string>;
 const bytesOf = (name: string) => new Uint8Array(Buffer.from(sample[name]!, "base64"));

@@ -1,7 +1,7 @@
 // A detached job stores its zero values, its accumulators and the rows of its result.
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { cloneValue, decodeRows, deserializeValue, type PackedValue } from "../../src/index.ts";
+import { cloneValue, decodeRows, deserializeValue, type PackedValue } from "../../src/internal.ts";
 
 const sample = JSON.parse(readFileSync(new URL("kinds.json", import.meta.url), "utf8")) as Record<string, string>;
 const bytesOf = (name: string) => new Uint8Array(Buffer.from(sample[name]!, "base64"));

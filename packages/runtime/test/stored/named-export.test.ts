@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { decodePayload } from "../../src/broadcast/payload.ts";
-import { reviveClosures } from "../../src/index.ts";
+import { reviveClosures } from "../../src/internal.ts";
 
 const sample = JSON.parse(readFileSync(new URL("named-export.json", import.meta.url), "utf8")) as Record<
   "closures" | "broadcast",

@@ -1,5 +1,6 @@
 import { setImmediate } from "node:timers/promises";
-import { runNative, type TaskContext, type TaskOutput } from "../../src/index.ts";
+import type { TaskContext, TaskOutput } from "../../src/index.ts";
+import { runNative } from "../../src/internal.ts";
 
 /** Runs a native call that ends some turns after it is interrupted. The argument counts started and finished calls. */
 export async function callNative({ args }: TaskContext): Promise<TaskOutput> {

@@ -1,5 +1,5 @@
 import { parseArgs } from "node:util";
-import { warnOfOtherOwner } from "@tutti/consensus";
+import { warnOfOtherOwner } from "@tutti/consensus/internal";
 import { shutdownSignal } from "@tutti/stdx/server";
 import { type BackupSummary, backUpTopics, restoreTopics } from "../backup/backup-api.ts";
 import { invalidOptions } from "../topics-error.ts";

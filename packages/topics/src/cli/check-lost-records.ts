@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { createFileDisk, readStoredState } from "@tutti/consensus";
+import { createFileDisk } from "@tutti/consensus";
+import { readStoredState } from "@tutti/consensus/internal";
 import { ensembleDirectory } from "../broker/store-identity.ts";
 import { directoryOf } from "../broker/topic-table.ts";
 import { topicsIn } from "../broker/topic.ts";

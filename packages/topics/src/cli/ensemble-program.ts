@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import type { EnsembleProgram } from "@tutti/consensus";
+import type { EnsembleProgram } from "@tutti/consensus/internal";
 import { verifyBackup } from "../backup/backup-files.ts";
 import { backupDirectory, ensembleDirectory } from "../broker/store-identity.ts";
 import { addressFormat } from "../server/address-format.ts";

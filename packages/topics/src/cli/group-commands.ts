@@ -1,5 +1,5 @@
 import { parseArgs } from "node:util";
-import { isConfirmed, printRows } from "@tutti/consensus";
+import { isConfirmed, printRows } from "@tutti/consensus/internal";
 import type { PortableTopics, ResetOptions } from "../client/topics.ts";
 import { connectTopics } from "../remote/connect-topics.ts";
 import { invalidOptions, TopicsError } from "../topics-error.ts";

@@ -118,7 +118,7 @@ async function serveAlone(options: KafkaServerOptions, files: WatchedFiles): Pro
 }
 
 async function serveInEnsemble(options: KafkaMemberOptions, files: WatchedFiles): Promise<number> {
-  const { startWhenResolved, startWithSpace } = await import("@tutti/consensus");
+  const { startWhenResolved, startWithSpace } = await import("@tutti/consensus/internal");
   const signal = shutdownSignal();
   const logger = resolveLogger(options);
   const start = (): Promise<KafkaMember> => startWhenResolved(() => startMemberUntil(options, signal), logger);
@@ -166,7 +166,7 @@ async function check(args: readonly string[], { repairs }: { readonly repairs: b
 
 async function operate(args: readonly string[]): Promise<number> {
   // Loaded only if needed, because a single server must start quickly.
-  const { runEnsembleCommand } = await import("@tutti/consensus");
+  const { runEnsembleCommand } = await import("@tutti/consensus/internal");
   const { ensembleProgram } = await import("./ensemble-program.ts");
   const isOk = await runEnsembleCommand(ensembleProgram, args, (line) => process.stdout.write(`${line}\n`));
   return isOk ? exitCodes.ok : exitCodes.failed;

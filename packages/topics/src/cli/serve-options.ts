@@ -1,5 +1,5 @@
 import { parseArgs } from "node:util";
-import type { EnsembleProgram, EnsembleTarget } from "@tutti/consensus";
+import type { EnsembleProgram, EnsembleTarget } from "@tutti/consensus/internal";
 import { lineLogger, withoutBrackets } from "@tutti/stdx";
 import { readTextSecret } from "@tutti/stdx/server";
 import type { KafkaMemberOptions, KafkaMemberServer } from "../server/start-kafka-member.ts";

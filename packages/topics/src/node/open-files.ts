@@ -1,7 +1,7 @@
 import { constants } from "node:fs";
 import { type FileHandle, open } from "node:fs/promises";
 import { dirname } from "node:path";
-import type { FileShortage } from "@tutti/consensus";
+import type { FileShortage } from "@tutti/consensus/internal";
 import { entryModesIn } from "@tutti/stdx/files";
 import { readFileLimit } from "@tutti/stdx/server";
 

@@ -1,4 +1,4 @@
-import type { AddressFormat } from "@tutti/consensus";
+import type { AddressFormat } from "@tutti/consensus/internal";
 import { formatAddress, parseAddress } from "@tutti/stdx";
 import type { KafkaMemberServer } from "./start-kafka-member.ts";
 

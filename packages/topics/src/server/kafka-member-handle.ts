@@ -1,4 +1,5 @@
-import { surviveFullDisk, type TransportTls } from "@tutti/consensus";
+import type { TransportTls } from "@tutti/consensus";
+import { surviveFullDisk } from "@tutti/consensus/internal";
 import { resolveLogger } from "../client/resolve-logger.ts";
 import { Cluster } from "../remote/cluster.ts";
 import { remoteTopics } from "../remote/remote-backend.ts";

@@ -1,6 +1,7 @@
 import { cp, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { createFileDisk, recoverQuorum, runEnsembleCommand, zab } from "@tutti/consensus";
+import { createFileDisk, recoverQuorum, zab } from "@tutti/consensus";
+import { runEnsembleCommand } from "@tutti/consensus/internal";
 import { scratchFolder } from "@tutti/testkit";
 import { expect, test } from "vitest";
 import { ensembleProgram } from "../../src/cli/ensemble-program.ts";

@@ -1,5 +1,5 @@
 import { readdir } from "node:fs/promises";
-import { runEnsembleCommand } from "@tutti/consensus";
+import { runEnsembleCommand } from "@tutti/consensus/internal";
 import { freePorts } from "@tutti/testkit";
 import type { SyncFaults } from "@tutti/testkit/failing-syncs";
 import { afterEach, expect, test, vi } from "vitest";

@@ -1,6 +1,6 @@
 // A checkpoint can have the statistics of a file as JSON in `stats`, as typed values in `stats_parsed`, or in both.
 import { expr, type Context, type DataFrame, type DataType } from "@tutti/dataset";
-import { sparkStringText, typeText } from "@tutti/dataset/tables";
+import { sparkStringText, typeText } from "@tutti/dataset/internal";
 import { findByName } from "../../shared/find-by-name.ts";
 import { quoted } from "../../shared/quoted.ts";
 import type { Action, Metadata } from "./actions.ts";

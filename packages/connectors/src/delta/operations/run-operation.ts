@@ -1,5 +1,5 @@
 import type { DataFrame, QueryOptions, TableSink } from "@tutti/dataset";
-import { isOnSpark } from "@tutti/dataset/tables";
+import { isOnSpark } from "@tutti/dataset/internal";
 import { maintain } from "./maintain.ts";
 import { commit, confirmationsOf, type Outcome } from "./commit.ts";
 import { retryConflicts } from "./conflicts.ts";

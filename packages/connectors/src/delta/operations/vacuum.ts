@@ -1,6 +1,7 @@
 import path from "node:path";
 import { unescape } from "node:querystring";
-import { removeIfEmpty, storage, throwIfAborted } from "@tutti/dataset/tables";
+import { storage, throwIfAborted } from "@tutti/dataset/tables";
+import { removeIfEmpty } from "@tutti/dataset/internal";
 import { inParallel, warnOnce } from "@tutti/stdx";
 import { invalidArgument } from "../../shared/check-store-options.ts";
 import type { AddFile, RemoveFile } from "../log/actions.ts";

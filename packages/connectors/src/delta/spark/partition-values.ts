@@ -1,6 +1,6 @@
 // Keeps Delta's jar from storing other partition values than the rows have.
 import { DatasetError, type Field, type Schema, type SparkCluster, type SparkSave } from "@tutti/dataset";
-import { askDeltaJar, type DeltaJar } from "@tutti/dataset/tables";
+import { askDeltaJar, type DeltaJar } from "@tutti/dataset/internal";
 import { findByName } from "../../shared/find-by-name.ts";
 import { quoted } from "../../shared/quoted.ts";
 import { failureSql } from "../../shared/spark-errors.ts";

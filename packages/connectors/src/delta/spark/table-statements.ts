@@ -1,6 +1,6 @@
 import path from "node:path";
 import type { Row } from "@tutti/dataset";
-import { sparkStringText } from "@tutti/dataset/tables";
+import { sparkStringText } from "@tutti/dataset/internal";
 import { invalidArgument } from "../../shared/check-store-options.ts";
 import { quoted } from "../../shared/quoted.ts";
 import { notOnSpark } from "../../shared/spark-errors.ts";

@@ -1,6 +1,6 @@
 // A stream reads files that were written under earlier columns of their table.
 import { DatasetError, type DataType, type Field, type Schema } from "@tutti/dataset";
-import { holdsAllValues, typeText } from "@tutti/dataset/tables";
+import { holdsAllValues, typeText } from "@tutti/dataset/internal";
 import { findByName } from "../../shared/find-by-name.ts";
 import type { Metadata } from "../log/actions.ts";
 import {

@@ -1,6 +1,6 @@
 // The counterpart of value-text.ts in Spark SQL. JDBC's own conversions depend on the zone and the calendar of the JVM.
 import type { DataType } from "@tutti/dataset";
-import { typeText } from "@tutti/dataset/tables";
+import { typeText } from "@tutti/dataset/internal";
 import { quoted } from "../../shared/quoted.ts";
 import { failureSql, notOnSpark } from "../../shared/spark-errors.ts";
 import type { WrittenColumn } from "../written-column.ts";

@@ -1,4 +1,4 @@
-import { voteMetrics } from "@tutti/consensus";
+import { voteMetrics } from "@tutti/consensus/internal";
 import { prometheusMetric } from "@tutti/stdx";
 import { modeOf } from "../shared/server-mode.ts";
 import { openFiles } from "./process-files.ts";

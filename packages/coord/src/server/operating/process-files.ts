@@ -1,6 +1,6 @@
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { isOutOfFiles } from "@tutti/consensus";
+import { isOutOfFiles } from "@tutti/consensus/internal";
 import { readFileLimit } from "@tutti/stdx/server";
 
 /** Numbers of open files of this process; undefined where the system does not tell. */

@@ -1,4 +1,5 @@
-import type { LinkProblem, Replica, ServerRoster } from "@tutti/consensus";
+import type { LinkProblem, Replica } from "@tutti/consensus";
+import type { ServerRoster } from "@tutti/consensus/internal";
 import type { ServerSpec } from "../../core/tree/ensemble-config.ts";
 
 const newHint =

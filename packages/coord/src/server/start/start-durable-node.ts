@@ -1,4 +1,4 @@
-import { surviveFullDisk } from "@tutti/consensus";
+import { surviveFullDisk } from "@tutti/consensus/internal";
 import { guardLogger, isOutOfSpace } from "@tutti/stdx";
 import { inMicrotask } from "../../client/calls/real-timers.ts";
 import { coordErrorOf, type Membership } from "../state/open-pipeline.ts";

@@ -1,11 +1,11 @@
 import {
   createFileDisk,
-  createServerRoster,
   createTcpTransport,
   type LinkProblem,
   type MemberAddress,
   type TransportTls,
 } from "@tutti/consensus";
+import { createServerRoster } from "@tutti/consensus/internal";
 import { kinds, type OptionNames, showValue } from "@tutti/stdx";
 import { checkArguments, checkOptions } from "../../call-checks.ts";
 import { type EnsembleConfig, membersOf, type ServerSpec } from "../../core/tree/ensemble-config.ts";

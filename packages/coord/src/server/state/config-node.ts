@@ -1,4 +1,5 @@
-import type { AddressFormat, Replica, ServerRoster } from "@tutti/consensus";
+import type { Replica } from "@tutti/consensus";
+import type { AddressFormat, ServerRoster } from "@tutti/consensus/internal";
 import type { CoordMachine } from "../../core/coord-machine.ts";
 import {
   formatAddresses,

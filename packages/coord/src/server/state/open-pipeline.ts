@@ -10,10 +10,10 @@ import {
   type Members,
   type Replica,
   type ReplicaOptions,
-  type ServerRoster,
   type Transport,
   type TransportTls,
 } from "@tutti/consensus";
+import type { ServerRoster } from "@tutti/consensus/internal";
 import { CoordError, type CoordErrorCode } from "../../coord-error.ts";
 import { CoordMachine } from "../../core/coord-machine.ts";
 import { type EnsembleConfig, formatConfig, readConfigNode, type ServerSpec } from "../../core/tree/ensemble-config.ts";

@@ -1,6 +1,6 @@
 import { readdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { runEnsembleCommand } from "@tutti/consensus";
+import { runEnsembleCommand } from "@tutti/consensus/internal";
 import { scratchFolder } from "@tutti/testkit";
 import { expect, test } from "vitest";
 import { ensembleProgram } from "../../../src/cli/ensemble-program.ts";

@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { runEnsembleCommand } from "@tutti/consensus";
+import { runEnsembleCommand } from "@tutti/consensus/internal";
 import { createAuthority, freePorts, hasOpenssl, scratchFolder } from "@tutti/testkit";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { ensembleProgram } from "../../../src/cli/ensemble-program.ts";

@@ -1,5 +1,5 @@
 import { createHash, randomUUID } from "node:crypto";
-import { decodeRows, encodeGraph, encodeRows } from "@tutti/runtime";
+import { decodeRows, encodeGraph, encodeRows } from "@tutti/runtime/internal";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { entryName, locate } from "../../files/location.ts";
 import { readWhole, writeWhole } from "../../files/read-file.ts";

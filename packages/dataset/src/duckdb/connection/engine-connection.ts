@@ -1,5 +1,5 @@
 import type { DuckDBConnection, DuckDBMaterializedResult } from "@duckdb/node-api";
-import { runNative, runNativeSync } from "@tutti/runtime";
+import { runNative, runNativeSync } from "@tutti/runtime/internal";
 import { throwIfAborted } from "../../base/aborted.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { QueryScope } from "../../base/queries/query-scope.ts";

@@ -1,5 +1,5 @@
 import type { DuckDBConnection, DuckDBScalarFunction } from "@duckdb/node-api";
-import { runNativeSync } from "@tutti/runtime";
+import { runNativeSync } from "@tutti/runtime/internal";
 import { assert } from "@tutti/stdx";
 import type { RowsInMemory } from "../../values/rows-in-memory.ts";
 import type { JsFunction } from "../../frame/session/js-functions.ts";

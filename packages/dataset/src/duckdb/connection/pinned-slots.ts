@@ -1,5 +1,5 @@
 import { getEnvironmentData, isMainThread, setEnvironmentData, threadId } from "node:worker_threads";
-import { threadPoolSize } from "@tutti/runtime";
+import { threadPoolSize } from "@tutti/runtime/internal";
 
 /**
  * Counts the engine calls of all threads that cannot be restarted. A slot in shared memory holds 0, or the id of its

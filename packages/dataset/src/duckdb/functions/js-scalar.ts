@@ -1,5 +1,5 @@
 import { DuckDBScalarFunction } from "@duckdb/node-api";
-import { runCallback } from "@tutti/runtime";
+import { runCallback } from "@tutti/runtime/internal";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { callJsFunction } from "../../frame/computed/call-js-function.ts";
 import type { JsFunction } from "../../frame/session/js-functions.ts";

@@ -1,4 +1,5 @@
-import { runNative, type TaskContext, type TaskOutput } from "@tutti/runtime";
+import type { TaskContext, TaskOutput } from "@tutti/runtime";
+import { runNative } from "@tutti/runtime/internal";
 import { withWarningNotes } from "../../base/warnings/task-warnings.ts";
 
 /**

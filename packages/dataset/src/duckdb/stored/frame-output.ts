@@ -1,4 +1,5 @@
-import { runNative, type TaskContext } from "@tutti/runtime";
+import type { TaskContext } from "@tutti/runtime";
+import { runNative } from "@tutti/runtime/internal";
 import { QueryScope } from "../../base/queries/query-scope.ts";
 import { reserveDirectory } from "../../files/fragment-directory.ts";
 import { localFiles } from "../../files/local-files.ts";

@@ -1,5 +1,5 @@
 import { crc32 } from "node:zlib";
-import { decodeRows, encodeRows, packClasses } from "@tutti/runtime";
+import { decodeRows, encodeRows, packClasses } from "@tutti/runtime/internal";
 import { DatasetError } from "../../base/dataset-error.ts";
 
 /**

@@ -1,4 +1,5 @@
-import { cloneValue, declareReading, type AnyFunction } from "@tutti/runtime";
+import type { AnyFunction } from "@tutti/runtime";
+import { cloneValue, declareReading } from "@tutti/runtime/internal";
 import { assert, createPrng, mixSeed } from "@tutti/stdx";
 import { runChanging } from "../../base/queries/run-changing.ts";
 import { checkCount, checkFunction, checkSeed } from "../../base/check-argument.ts";

@@ -1,4 +1,5 @@
-import { declareReading, type AnyFunction } from "@tutti/runtime";
+import type { AnyFunction } from "@tutti/runtime";
+import { declareReading } from "@tutti/runtime/internal";
 import { checkFunction, checkPartitionCount } from "../../base/check-argument.ts";
 import { pairChecks } from "../pair.ts";
 import { checkRdd } from "./rdd-handle.ts";

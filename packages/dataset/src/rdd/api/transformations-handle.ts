@@ -1,4 +1,4 @@
-import { declareReading, onlyReads, provesReading } from "@tutti/runtime";
+import { declareReading, onlyReads, provesReading } from "@tutti/runtime/internal";
 import { checkFraction, checkFunction, checkPartitionCount, checkSeed } from "../../base/check-argument.ts";
 import { checkRdd } from "./rdd-handle.ts";
 import { DatasetError } from "../../base/dataset-error.ts";

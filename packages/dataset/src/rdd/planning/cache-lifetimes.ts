@@ -8,7 +8,8 @@
 // running actions, and gives the RDD a new one. The last of those actions frees the old blocks. The key in the lineage
 // never changes, and `keyOf` translates it. The mark of `persist` also stays until then, because an action that was
 // planned with a cache has not opened the sources behind it.
-import { CollectionPacer, type Executor, type JobResult, type Stage } from "@tutti/runtime";
+import type { Executor, JobResult, Stage } from "@tutti/runtime";
+import { CollectionPacer } from "@tutti/runtime/internal";
 import type { CacheVersions } from "./cache-versions.ts";
 import { addMark, nodesOf, removeMark, withCache, type Lineage, type Persisted } from "./lineage.ts";
 import { FillHistory } from "./repeated-fills.ts";

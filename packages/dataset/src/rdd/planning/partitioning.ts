@@ -1,4 +1,5 @@
-import { provesReading, type AnyFunction } from "@tutti/runtime";
+import type { AnyFunction } from "@tutti/runtime";
+import { provesReading } from "@tutti/runtime/internal";
 import type { Lineage } from "./lineage.ts";
 
 /** True if each pair of an RDD is in the partition that the hash of its key selects. */

@@ -1,4 +1,5 @@
-import { findComparison, provesReading, type Stage, type StageInput } from "@tutti/runtime";
+import type { Stage, StageInput } from "@tutti/runtime";
+import { findComparison, provesReading } from "@tutti/runtime/internal";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { stageReadBy } from "./inline-stages.ts";
 import type { StageProgram, Step } from "../program.ts";

@@ -2,7 +2,8 @@
 //
 // Two tasks may group the same rows, as in `sums.keys().zip(sums.values())`, and only one of them may spill. So spilled
 // groups return in the order of a table that has held them all: each has its position in that order.
-import { markPlainTuples, type TaskContext } from "@tutti/runtime";
+import type { TaskContext } from "@tutti/runtime";
+import { markPlainTuples } from "@tutti/runtime/internal";
 import { assert } from "@tutti/stdx";
 import { hashKey } from "../hash-key.ts";
 import { isComposite } from "../key.ts";

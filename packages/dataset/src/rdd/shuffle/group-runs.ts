@@ -1,6 +1,7 @@
 // Restores the order of spilled groups. Unlike the rows of a sort, single groups can be huge. So each group is
 // measured, and a chunk is read only when its first group is due.
-import { markPlainTuples, type TaskMemory } from "@tutti/runtime";
+import type { TaskMemory } from "@tutti/runtime";
+import { markPlainTuples } from "@tutti/runtime/internal";
 import { rowBytes, type RowPart } from "../tasks/row-bytes.ts";
 
 /** A group with its position in the order of all groups. */

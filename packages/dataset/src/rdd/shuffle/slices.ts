@@ -1,4 +1,4 @@
-import { markPlainTuples } from "@tutti/runtime";
+import { markPlainTuples } from "@tutti/runtime/internal";
 import { hashKey } from "../hash-key.ts";
 import { pairError } from "../pair.ts";
 import type { Slicing } from "../program.ts";

@@ -1,4 +1,5 @@
-import { cloneValue, type TaskContext, type TaskOutput } from "@tutti/runtime";
+import type { TaskContext, TaskOutput } from "@tutti/runtime";
+import { cloneValue } from "@tutti/runtime/internal";
 import { showValue } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { openFrameOutput } from "../../embedded-engine.ts";

@@ -1,4 +1,5 @@
-import { copyRows, type TaskContext, type TaskOutput } from "@tutti/runtime";
+import type { TaskContext, TaskOutput } from "@tutti/runtime";
+import { copyRows } from "@tutti/runtime/internal";
 import type { StageProgram } from "../program.ts";
 import { branchOfTask } from "./stage-access.ts";
 

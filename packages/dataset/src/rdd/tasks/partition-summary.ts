@@ -1,4 +1,5 @@
-import { cloneValue, type PackedValue, type TaskContext } from "@tutti/runtime";
+import type { TaskContext } from "@tutti/runtime";
+import { cloneValue, type PackedValue } from "@tutti/runtime/internal";
 import { createPrng, mixSeed } from "@tutti/stdx";
 import { elementError, isThenable } from "./element-error.ts";
 import type { AwaitedOperator, PartitionOperator } from "./partition-steps.ts";

@@ -1,5 +1,5 @@
 import { types } from "node:util";
-import { stateOfInstance } from "@tutti/runtime";
+import { stateOfInstance } from "@tutti/runtime/internal";
 
 /** A row, or an object within one. */
 export type RowPart = object;

@@ -1,4 +1,5 @@
-import { copyRows, type AnyFunction, type TaskContext, type TaskOutput } from "@tutti/runtime";
+import type { AnyFunction, TaskContext, TaskOutput } from "@tutti/runtime";
+import { copyRows } from "@tutti/runtime/internal";
 import type { InlinedStage, StageProgram } from "../program.ts";
 import { rowBytes } from "./row-bytes.ts";
 

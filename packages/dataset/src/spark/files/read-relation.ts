@@ -3,7 +3,7 @@ import type { ScanNode } from "../../plan/plan-node.ts";
 import { alias, call, sourceColumn, text } from "../expression-message.ts";
 import { filtered, projected, type RelationInit } from "../relation.ts";
 import { scanRelation, sourceRelation } from "../scan-relation.ts";
-import { SetOperation_SetOpType as SetOpType } from "../wire/relations_pb.js";
+import { SetOperation_SetOpType as SetOpType } from "@tutti/spark-wire/relations";
 import type { Reading } from "./reading.ts";
 
 interface Columns {

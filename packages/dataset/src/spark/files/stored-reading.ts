@@ -7,7 +7,7 @@ import { sourceColumn } from "../expression-message.ts";
 import { analyzeType } from "../run-relation.ts";
 import { castColumn, sourceRelation } from "../scan-relation.ts";
 import { fromSparkType } from "../spark-type.ts";
-import type { DataType_StructField } from "../wire/types_pb.js";
+import type { DataType_StructField } from "@tutti/spark-wire/types";
 import { fieldNamed, type Reading } from "./reading.ts";
 import { marker, sampledPaths, type ScanLookup } from "./sample-lines.ts";
 import { guessedValue, storedValue } from "./stored-values.ts";

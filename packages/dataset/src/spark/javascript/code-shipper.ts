@@ -1,5 +1,6 @@
 import { randomUUID } from "node:crypto";
-import type { CapturedBroadcast, HostedCode, HostedDriver, HostedProgram, JobEvents } from "@tutti/runtime";
+import type { CapturedBroadcast, JobEvents } from "@tutti/runtime";
+import type { HostedCode, HostedDriver, HostedProgram } from "@tutti/runtime/internal";
 import { warnOnce } from "@tutti/stdx";
 import { serialize } from "node:v8";
 import { untilAborted } from "../../base/aborted.ts";

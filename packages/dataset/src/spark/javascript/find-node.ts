@@ -2,7 +2,7 @@ import { createRequire } from "node:module";
 import { readFile } from "node:fs/promises";
 import { existsSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
-import { ownPlatform, type Platform } from "@tutti/runtime";
+import { ownPlatform, type Platform } from "@tutti/runtime/internal";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { JarClient } from "./jar-client.ts";
 import type { JavaScriptOptions } from "./javascript-options.ts";

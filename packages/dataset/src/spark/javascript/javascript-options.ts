@@ -1,4 +1,5 @@
-import { createHostedDriver, type HostedDriver, type ProjectOptions, type StateOptions } from "@tutti/runtime";
+import type { ProjectOptions, StateOptions } from "@tutti/runtime";
+import { createHostedDriver, type HostedDriver } from "@tutti/runtime/internal";
 import { existsSync } from "node:fs";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { shorten } from "../../base/shorten.ts";

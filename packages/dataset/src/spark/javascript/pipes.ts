@@ -6,7 +6,7 @@ import { alias, attribute, cast, integer, type ExpressionInit } from "../express
 import { projected, renamed, type RelationInit } from "../relation.ts";
 import { rootOf, type OperationOptions } from "../run-operation.ts";
 import { toSparkType, type SparkTypeInit } from "../spark-type.ts";
-import { DataTypeSchema } from "../wire/types_pb.js";
+import { DataTypeSchema } from "@tutti/spark-wire/types";
 import { callRelation } from "./call-relation.ts";
 import { decodeReport } from "./protocol.ts";
 import type { SparkExecutor } from "./spark-executor.ts";

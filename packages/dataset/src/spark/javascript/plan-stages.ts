@@ -1,5 +1,4 @@
 import {
-  encodeRows,
   RuntimeError,
   type JobGraph,
   type KeepPlace,
@@ -7,6 +6,7 @@ import {
   type StageInput,
   type TaskAttempt,
 } from "@tutti/runtime";
+import { encodeRows } from "@tutti/runtime/internal";
 import type { Schema } from "../../plan/data-type.ts";
 import { identityLists } from "../../rdd/planning/partition-lists.ts";
 import type { StageProgram } from "../../rdd/program.ts";

@@ -1,4 +1,5 @@
-import { deserializeValue, type HostedReport, type HostedStage, type TaskAttempt } from "@tutti/runtime";
+import type { TaskAttempt } from "@tutti/runtime";
+import { deserializeValue, type HostedReport, type HostedStage } from "@tutti/runtime/internal";
 import type { Schema } from "../../plan/data-type.ts";
 import { rowBytes } from "../../rdd/tasks/row-bytes.ts";
 

@@ -1,15 +1,13 @@
 import { randomUUID } from "node:crypto";
 import {
-  decodeRows,
   RuntimeError,
-  type HostedDriver,
-  type HostedJob,
   type JobGraph,
   type JobResult,
   type RunOptions,
   type Stage,
   type TaskAttempt,
 } from "@tutti/runtime";
+import { decodeRows, type HostedDriver, type HostedJob } from "@tutti/runtime/internal";
 import type { JobRunner } from "../../rdd/api/rdd-handle.ts";
 import type { SparkQuery } from "../spark-queries.ts";
 import { CodeShipper, type ShipperParts } from "./code-shipper.ts";

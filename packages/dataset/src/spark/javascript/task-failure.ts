@@ -1,4 +1,5 @@
-import { reviveError, RuntimeError } from "@tutti/runtime";
+import { RuntimeError } from "@tutti/runtime";
+import { reviveError } from "@tutti/runtime/internal";
 import { DatasetError } from "../../base/dataset-error.ts";
 
 export const testedVersions = "4.0 to 4.3";

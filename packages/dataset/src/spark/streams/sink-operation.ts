@@ -17,7 +17,7 @@ import { renamed, type NamedRelation } from "../relation.ts";
 import type { SparkHost } from "../spark-queries.ts";
 import { convertedRows } from "../tables/converted-rows.ts";
 import { clusterOf } from "../tables/spark-cluster.ts";
-import type { WriteStreamOperationStartSchema } from "../wire/commands_pb.js";
+import type { WriteStreamOperationStartSchema } from "@tutti/spark-wire/commands";
 import { fileWriterOptions } from "../write-operation.ts";
 import { cannotMove } from "./cannot-move.ts";
 import { connectionOptions, encodeRecords } from "./kafka-relations.ts";

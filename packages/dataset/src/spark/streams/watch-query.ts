@@ -12,7 +12,7 @@ import { failureOfJavaScript } from "../javascript/task-failure.ts";
 import { runOperation } from "../run-operation.ts";
 import type { SparkSession } from "../session.ts";
 import { fromStreamFailure } from "../spark-error.ts";
-import type { StreamingQueryCommandResult, StreamingQueryCommandSchema } from "../wire/commands_pb.js";
+import type { StreamingQueryCommandResult, StreamingQueryCommandSchema } from "@tutti/spark-wire/commands";
 import { progressOf } from "./spark-progress.ts";
 
 type CommandInit = NonNullable<MessageInitShape<typeof StreamingQueryCommandSchema>["command"]>;

@@ -10,8 +10,8 @@ import {
   ExpressionSchema,
   type Expression,
   type Expression_Literal,
-} from "../wire/expressions_pb.js";
-import type { DataType } from "../wire/types_pb.js";
+} from "@tutti/spark-wire/expressions";
+import type { DataType } from "@tutti/spark-wire/types";
 import { decodedSql } from "./decoded-sql.ts";
 
 /** Prints an expression for `UPDATE` and `DELETE`, which Spark's protocol has only as text. `columns` is SQL. */

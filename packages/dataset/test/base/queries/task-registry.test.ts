@@ -1,4 +1,4 @@
-import { findComparison, provesReading } from "@tutti/runtime";
+import { findComparison, provesReading } from "@tutti/runtime/internal";
 import { expect, test, vi } from "vitest";
 import { createTaskRegistry } from "../../../src/base/queries/task-registry.ts";
 

@@ -37,6 +37,9 @@ export function isInstalled(file: string): boolean {
 
 const ownFolders = new Map<string, boolean>();
 
+const ownPackage =
+  /^@tutti\/(?:compression|connectors|consensus|coord|dataset|link|runtime|spark-wire|stdx|testkit|topics)$/;
+
 /**
  * True for a file of Tutti, also in a linked checkout. Workers have their own copy, and a second one would have other
  * classes.
@@ -46,10 +49,7 @@ export function isOwnFile(file: string): boolean {
   if (!ownFolders.has(folder)) {
     const holder = packageFolderOf(folder);
     const name = holder === undefined ? undefined : manifestIn(holder).name;
-    ownFolders.set(
-      folder,
-      /^@tutti\/(?:connectors|consensus|coord|dataset|link|lz4|runtime|stdx|testkit|topics)$/.test(name ?? ""),
-    );
+    ownFolders.set(folder, ownPackage.test(name ?? ""));
   }
   return ownFolders.get(folder) === true;
 }

@@ -1,6 +1,7 @@
 import { runInThisContext } from "node:vm";
 import { expect, test } from "vitest";
-import { broadcast, pinFunctions } from "../../../src/index.ts";
+import { broadcast } from "../../../src/index.ts";
+import { pinFunctions } from "../../../src/internal.ts";
 import { findComparison, onlyReads, provesReading } from "../../../src/shipping/effects/only-reads.ts";
 
 const variables = `

@@ -1,15 +1,14 @@
 import path from "node:path";
 import { Worker } from "node:worker_threads";
+import type { BroadcastShipment, TaskOutput } from "@tutti/runtime";
 import {
   decodeRows,
   deserializeValue,
   encodeRows,
   openHostedTasks,
-  type BroadcastShipment,
   type HostedTask,
   type HostedTasks,
-  type TaskOutput,
-} from "@tutti/runtime";
+} from "@tutti/runtime/internal";
 import { serialize } from "node:v8";
 import { DatasetError } from "../../../base/dataset-error.ts";
 import { withLocator } from "../../../files/location.ts";

@@ -1,0 +1,31 @@
+// The entry `@tutti/runtime/internal` serves dataset. It may change in any release.
+export { captureClosures } from "./shipping/closure/capture/capture.ts";
+export { reviveClosures } from "./shipping/closure/rebuild/revive.ts";
+export { runCallback, runNative, runNativeSync } from "./threads/native-calls.ts";
+export { threadPoolSize } from "./threads/thread-pool-size.ts";
+export { urlBeside } from "./jobs/module-file.ts";
+export { declareReading } from "./shipping/effects/effect-search.ts";
+export { findComparison, onlyReads, provesReading } from "./shipping/effects/only-reads.ts";
+export { returnsArrayLiteral } from "./shipping/closure/syntax/returns-array-literal.ts";
+export { decodeRows, encodeGraph, encodeRows, markPlainTuples } from "./codec/rows-codec.ts";
+export { copyRows } from "./codec/row-copier.ts";
+export { packClasses, unpackClasses } from "./codec/pack-classes.ts";
+export { packValue, restoreKinds } from "./codec/pack-value.ts";
+export { cloneValue, copyValue } from "./codec/copy-value.ts";
+export { deserializeValue } from "./codec/deserialize-value.ts";
+export { CollectionPacer } from "./blocks/collection-pacer.ts";
+export { stateOfInstance } from "./codec/registered-classes.ts";
+export { registerValueClass } from "./codec/value-classes.ts";
+export { reviveError } from "./jobs/portable-error.ts";
+export { ownPlatform } from "./hosted/check-platform.ts";
+export { createHostedDriver } from "./hosted/hosted-driver.ts";
+export { openHostedTasks } from "./hosted/hosted-tasks.ts";
+export { pinFunctions } from "./shipping/closure/rebuild/pin-functions.ts";
+export { inspectingOnce } from "./shipping/closure/graph/inspector-session.ts";
+
+export type { Packed } from "./codec/pack-classes.ts";
+export type { DroppedKinds, PackedValue } from "./codec/pack-value.ts";
+export type { HostedProgram, HostedReport, HostedStage, Platform } from "./hosted/hosted-code.ts";
+export type { HostedCode, HostedDriver, HostedJob } from "./hosted/hosted-driver.ts";
+export type { HostedTask, HostedTasks } from "./hosted/hosted-tasks.ts";
+export type { PinnedFunctions } from "./shipping/closure/rebuild/pin-functions.ts";
