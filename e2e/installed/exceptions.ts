@@ -21,38 +21,6 @@ export interface CostException {
   readonly ratiosMax: { readonly cpuMs?: number; readonly peakMb?: number; readonly heapMb?: number };
 }
 
-export const programExceptions: readonly ProgramException[] = [
-  { program: "docs/guide/warnings.md, example 2", changeset: "spelled-values", step: [["01/02/2026", "8%"]] },
-  {
-    program: "docs/guide/stream-for-years.md, example 4",
-    changeset: "streams-lose-no-rows",
-    step: [["TUTTI_STREAM_GAP", "TUTTI_OPERATION"]],
-  },
-];
+export const programExceptions: readonly ProgramException[] = [];
 
-export const costExceptions: readonly CostException[] = [
-  { program: "frame: a shared step in stages", changeset: "data-frames", ratiosMax: { cpuMs: 1.5 } },
-  { program: "ties: a ranking window after a join", changeset: "data-frames", ratiosMax: { cpuMs: 2.5 } },
-  { program: "ties: late pages of a join", changeset: "data-frames", ratiosMax: { cpuMs: 4, peakMb: 1.8 } },
-  { program: "top rows: ten of a wide table", changeset: "data-frames", ratiosMax: { peakMb: 1.5 } },
-  { program: "random values: a cached join", changeset: "data-frames", ratiosMax: { cpuMs: 4, peakMb: 2.5 } },
-  { program: "hash and xxhash64 of strings", changeset: "data-frames", ratiosMax: { cpuMs: 10, peakMb: 1.6 } },
-  { program: "CSV: a loop and a UDF on a wide file", changeset: "reading-and-writing-files", ratiosMax: { cpuMs: 2 } },
-  { program: "CSV: dropDuplicates on a wide file", changeset: "data-frames", ratiosMax: { cpuMs: 2.7, heapMb: 1.5 } },
-  { program: "capture: many lists", changeset: "function-calls", ratiosMax: { cpuMs: 2, peakMb: 2 } },
-  { program: "capture: a large table in a single job", changeset: "function-calls", ratiosMax: { cpuMs: 1.5 } },
-  { program: "copies: a map of large buffers", changeset: "function-calls", ratiosMax: { cpuMs: 1.8, peakMb: 1.8 } },
-  {
-    program: "copies: a captured typed array in process",
-    changeset: "function-calls",
-    ratiosMax: { cpuMs: 2.5, peakMb: 2.5 },
-  },
-  { program: "copies: cached rows for hidden code", changeset: "functions-on-rdds", ratiosMax: { cpuMs: 2.3 } },
-  {
-    program: "stored rows: an RDD that is read twice",
-    changeset: "functions-on-rdds",
-    ratiosMax: { cpuMs: 3.2, peakMb: 2.8 },
-  },
-  { program: "stored rows: a histogram", changeset: "functions-on-rdds", ratiosMax: { cpuMs: 2.5, peakMb: 3.5 } },
-  { program: "topics: one send at a time", changeset: "topics", ratiosMax: { cpuMs: 4 } },
-];
+export const costExceptions: readonly CostException[] = [];

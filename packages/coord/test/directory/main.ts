@@ -78,11 +78,7 @@ const pick = <T>(choices: readonly T[]): T => choices[prng.nextBelow(choices.len
 function start(slot: Slot): void {
   const name = `p${(startCount += 1)}`;
   const env = { NODE_COMPILE_CACHE: path.join(top, "compiled"), ...process.env, ...imitation };
-  const flags = [
-    "--conditions=@tutti/source",
-    "--disable-warning=TUTTI_OPERATION",
-    "--disable-warning=TUTTI_OPERATION",
-  ];
+  const flags = ["--conditions=@tutti/source", "--disable-warning=TUTTI_OPERATION"];
   const args = [...flags, programs[startCount % programs.length]!, directory, journal, name, slot.role];
   const child = spawn(process.execPath, args, { env, stdio: "inherit" });
   const exited = once(child, "exit").then(([status]) => {
