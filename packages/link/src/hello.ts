@@ -7,7 +7,7 @@ export interface Identity {
   readonly protocol: string;
   /** Newest supported version of the protocol. Both sides use the smaller of their two versions. */
   readonly version: number;
-  /** Oldest supported version. Default: `version`. */
+  /** Oldest supported version, from 2 on. Default: `version`. */
   readonly oldestVersion?: number;
   /** Name of the ensemble. Empty: not known yet, which matches every name. */
   readonly cluster: string;
@@ -24,8 +24,8 @@ export type HelloMessage =
       readonly link: number;
       readonly nonce: string;
       readonly identity: Identity;
-      /** True if a checksum follows the length of each record. A peer without it is rejected. */
-      readonly checksLengths?: boolean;
+      /** A checksum follows the length of each record. Release 0.2.0 rejects a hello without this field. */
+      readonly checksLengths: true;
     }
   | { readonly kind: "proof"; readonly proof: string }
   | { readonly kind: "welcome" }
@@ -106,6 +106,11 @@ export function problemBetween(own: Identity, peer: Identity, peerLink: number):
       "wrong-protocol",
       `protocol mismatch: ${peer.node} uses ${peer.protocol}, expected ${own.protocol}`,
     );
+  }
+  // Members of these releases have the same newest version as those of 0.2.0, but only they announce version 1.
+  if (peer.oldestVersion === 1) {
+    const remedy = "roll the ensemble to 0.2.0 first, or stop all members and upgrade them together";
+    return new LinkError("wrong-version", `peer ${peer.node} runs Tutti 0.1.10 or earlier; ${remedy}`);
   }
   const spoken = Math.min(own.version, peer.version);
   if (spoken < (own.oldestVersion ?? own.version) || spoken < (peer.oldestVersion ?? peer.version)) {

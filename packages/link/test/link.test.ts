@@ -6,7 +6,6 @@ import { attempt, FrameRecorder, identity, proxy } from "./pair.ts";
 import { recordsOf } from "../src/frames.ts";
 import { SocketLink } from "../src/link.ts";
 import { RecordReader } from "../src/record-reader.ts";
-import { createChecksumSeal } from "../src/record-seal.ts";
 
 const secret = Buffer.from("known to both");
 
@@ -70,17 +69,28 @@ test("a peer of another version gets a remedy", async () => {
   await server.close();
 });
 
-test("a peer that does not check lengths is rejected with a remedy", async () => {
-  const { server, accepted } = await attempt(
-    {},
-    {},
-    proxy((chunk, count) => {
-      if (count > 1) return chunk;
-      const hello = Buffer.from(String(chunk.subarray(8)).replace("checksLengths", "unknownMember"));
-      return Buffer.concat([chunk.subarray(0, 4), createChecksumSeal().tag([hello]), hello]);
-    }),
-  );
-  await expect(accepted).rejects.toThrow("peer n runs Tutti 0.1.9 or earlier; roll the ensemble to 0.1.10 first");
+test("a member of release 0.1.10 is rejected, and both sides get the remedy", async () => {
+  const old = { identity: { ...identity, version: 4, oldestVersion: 1, node: "old" } };
+  const { server, dialed, accepted } = await attempt(old, { identity: { ...identity, version: 4 } });
+  const message = "peer old runs Tutti 0.1.10 or earlier; roll the ensemble to 0.2.0 first, or stop all members";
+  await expect(accepted).rejects.toThrow(message);
+  await expect(dialed).rejects.toThrow(message);
+  await server.close();
+});
+
+test("a dialer rejects a member of release 0.1.10, too", async () => {
+  const old = { identity: { ...identity, version: 4, oldestVersion: 1, node: "old" } };
+  const { server, dialed } = await attempt({ identity: { ...identity, version: 4 } }, old);
+  await expect(dialed).rejects.toThrow("peer old runs Tutti 0.1.10 or earlier");
+  await server.close();
+});
+
+test("a later release that still speaks this version is accepted", async () => {
+  const later = { identity: { ...identity, version: 5, oldestVersion: 4 } };
+  const { server, dialed, accepted } = await attempt(later, { identity: { ...identity, version: 4 } });
+  (await dialed).destroy();
+  expect((await accepted).peer).toEqual(later.identity);
+  (await accepted).destroy();
   await server.close();
 });
 

@@ -97,8 +97,19 @@ test("a host that no longer speaks this version is rejected, and one that still 
   writeFileSync(claim, JSON.stringify({ ...stored, protocolMin: 3, protocolMax: 3 }));
   await expect(connect({ directory })).rejects.toThrow(`process ${process.pid} on`);
   await expect(connect({ directory })).rejects.toThrow("upgrade @tutti/coord");
-  writeFileSync(claim, JSON.stringify({ ...stored, protocolMin: 1, protocolMax: 1 }));
-  await expect(connect({ directory })).rejects.toThrow("too old: stop it, and upgrade its @tutti/coord");
+});
+
+test.each([
+  ["0.1.5", 1],
+  ["0.1.10", 2],
+])("a host of release %s is rejected with a remedy", async (_, protocolMax) => {
+  const directory = newDirectory();
+  await host(directory);
+  const claims = path.join(folderOf(directory), "host");
+  const claim = path.join(claims, readdirSync(claims)[0]!);
+  const stored = JSON.parse(readFileSync(claim, "utf8")) as object;
+  writeFileSync(claim, JSON.stringify({ ...stored, protocolMin: 1, protocolMax }));
+  await expect(connect({ directory })).rejects.toThrow("0.1.10 or earlier: stop it, and upgrade its @tutti/coord");
 });
 
 test("a lease is lost with a warning if the directory is removed while it is in use", async () => {
