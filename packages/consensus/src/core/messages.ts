@@ -22,8 +22,7 @@ export interface Notification {
   readonly epoch: number;
   /**
    * The newest configuration in the log of the proposed leader. Members that are not looking send that of their own
-   * log. undefined: the configuration that the ensemble started with. An ensemble that never changed its members thus
-   * sends messages that older versions understand.
+   * log. undefined: the configuration that the ensemble started with.
    */
   readonly configuration: LoggedConfiguration | undefined;
   readonly round: number;

@@ -4,13 +4,13 @@ import type { Zxid } from "../core/zxid.ts";
 import { decodeTokens, encodeTokens, formats } from "./value-bytes.ts";
 import { flatten, type Token, tokenOfPrimitive, unflatten } from "./value-tokens.ts";
 
-// A request is the encoded array of a command's name and arguments. Tags follow it, which release 0.1.5 ignores:
+// A request is the encoded array of a command's name and arguments. Tags follow it:
 //
 //   ["key", key]                                   the caller's idempotency key
 //   ["switch", version]                            instead of a call: the switch to a version
 //   ["at", timeMs, distance?, hashes?, rarities?]  the leader's addition; `distance` and `hashes` are a stamp
 //
-// A last item `true` in the addition marks a strict call. Release 0.1.10 ignores it.
+// A last item `true` in the addition marks a strict call. The logs of releases up to 0.2.0 can have calls without it.
 //
 // Until the leader has applied a call, it puts a zero byte and the checksum of its initial state before each
 // transaction.

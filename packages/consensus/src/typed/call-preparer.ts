@@ -19,8 +19,6 @@ const largeRequestBytes = 16 * 1024;
 export class CallPreparer {
   /** True once a caller may have a command that a member lacks. Its request may still wait after its link has ended. */
   checksCommands = false;
-  /** False while a member would ignore the mark of a strict call, and so get another outcome. */
-  isStrict = true;
   readonly #machine: TypedMachine;
   readonly #codes: () => MemberCodes;
   /** These count only within one term as the leader. */
@@ -63,7 +61,7 @@ export class CallPreparer {
     const exact = isIdle ? execution : undefined;
     const addition = {
       timeMs,
-      isStrict: this.isStrict,
+      isStrict: true,
       stamp: this.#stamp(position, exact),
       rarities: this.#rarities(isSwitch),
     };
@@ -101,7 +99,7 @@ export class CallPreparer {
   /** undefined: the system has failed. If it does so again in `apply`, the replica stops there. */
   #try(call: Call, request: Uint8Array, timeMs: number): Execution | undefined {
     try {
-      return this.#machine.execute(call, request, { timeMs, isStrict: this.isStrict });
+      return this.#machine.execute(call, request, { timeMs, isStrict: true });
     } catch {
       return undefined;
     }

@@ -194,7 +194,7 @@ export function copyResult<Result>(result: Result, draft?: Draft): Result {
  * ```
  *
  * `isDeepStrictEqual`, `JSON.stringify` and `cloneDeep` throw for a map or a set of the state. They only warn in a call
- * that release 0.1.10 has logged, or while a member runs that release. On Node.js 22, `isDeepStrictEqual` reports a
+ * that was logged while a member ran release 0.1.10 or earlier. On Node.js 22, `isDeepStrictEqual` reports a
  * difference instead.
  */
 export function copyState<Value>(value: Value): Value {

@@ -5,7 +5,7 @@ import { chunksOfTokens, decodeChunks, decodeTokens, encodeTokens, formats, toke
 import { flatten, type Token, unflatten } from "./value-tokens.ts";
 
 // A snapshot has the chunks of `[initialChecksum, state]`, the chunks of the idempotency keys, and one chunk of facts.
-// Release 0.1.5 writes and reads only the first part.
+// A snapshot of release 0.1.5 has only the first part.
 
 /** A call that had another outcome on this replica. */
 export interface Difference {
@@ -44,7 +44,6 @@ type Tail = Pick<MachineImage, "facts" | "timeMs" | "position" | "outcomes">;
 export function encodeImage(image: MachineImage, stateChunks: Iterable<Uint8Array>): Iterable<Uint8Array> {
   const { facts, timeMs, position, outcomes, keys } = image;
   const tail = flatten({ facts, timeMs, position, outcomes } satisfies Tail);
-  const format = facts.version > 1 || keys.size > 0 ? formats.fenced : formats.plain;
   const keyTokens = keys.tokens();
   return (function* (): Generator<Uint8Array> {
     yield* stateChunks;
@@ -53,7 +52,7 @@ export function encodeImage(image: MachineImage, stateChunks: Iterable<Uint8Arra
       keyChunkCount += 1;
       yield chunk;
     }
-    yield encodeTokens([["facts", keyChunkCount], ...tail], format);
+    yield encodeTokens([["facts", keyChunkCount], ...tail], formats.fenced);
   })();
 }
 

@@ -17,7 +17,7 @@ export interface Mismatch {
   readonly source: StampSource;
 }
 
-/** A leader of release 0.1.5 logs no stamps, so outcomes would pile up. */
+/** A leader that differs logs no stamps, and a log of release 0.1.5 has none, so outcomes would pile up. */
 const outcomesMax = 16_384;
 
 /**

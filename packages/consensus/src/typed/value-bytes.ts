@@ -4,10 +4,7 @@ import { flatten, type Token, unflatten } from "./value-tokens.ts";
 
 // The stored form of calls, results and states: JSON arrays in UTF-8, each with the format and then tokens.
 
-/**
- * Both formats have the same content. Release 0.1.5 reads only `plain`, and ignores tokens after the value. `fenced`
- * stops it at data that it would misread.
- */
+/** Both formats have the same content. `fenced` marks a switch, a call with a key, and the facts of a snapshot. */
 export const formats = { plain: 1, fenced: 2 } as const;
 export type Format = (typeof formats)[keyof typeof formats];
 

@@ -197,8 +197,6 @@ test("a call is the same after encoding, with or without the leader's addition, 
     expect(decodeCall(request, 9n)).toMatchObject({ name: "name", args, addition: undefined });
     for (const bytes of [txn, Uint8Array.from(txn)])
       expect(decodeCall(bytes, 9n)).toEqual({ name: "name", args, addition });
-    // Release 0.1.5 decodes a transaction in this way.
-    expect(decodeValue(txn)).toEqual(["name", ...args]);
   });
   fc.assert(property, { seed: 1, numRuns: scaled(50) });
 });

@@ -1,7 +1,7 @@
 import { inspect, isDeepStrictEqual } from "node:util";
 import { collectWarnings } from "@tutti/testkit";
 import { expect, test } from "vitest";
-import { copyState, defineMachine, type Transport } from "../../src/index.ts";
+import { copyState, defineMachine } from "../../src/index.ts";
 import { Draft } from "../../src/typed/draft.ts";
 import { encodeCall } from "../../src/typed/call-format.ts";
 import { decodeAnswer } from "../../src/typed/answer-format.ts";
@@ -108,31 +108,4 @@ test("changes that differ have different hashes", () => {
     return draft.prepareCommit().hash;
   });
   expect(new Set(hashes).size).toBe(changes.length);
-});
-
-test("a leader logs no strict call while a member runs a release that would ignore the mark", async () => {
-  const machine = defineMachine({ initial: createState(), commands: { print: ({ map }) => JSON.stringify(map) } });
-  const ensemble = new Ensemble(3);
-  const [leader, follower] = await ensemble.deployAll(machine);
-  const { id } = follower.status();
-  const rewrite = (bytes: Uint8Array): Uint8Array =>
-    Buffer.from(
-      Buffer.from(bytes)
-        .toString("latin1")
-        .replace(/,"isStrict":true,"timeMs":\d+/, ""),
-      "latin1",
-    );
-  const transport: Transport = {
-    attach: (...given) => {
-      const port = ensemble.network.transport.attach(...given);
-      const send: typeof port.send = (to, link, message) =>
-        port.send(to, link, message.kind === "greeting" ? { ...message, bytes: rewrite(message.bytes) } : message);
-      return { ...port, send };
-    },
-  };
-  await (await ensemble.deploy(id, machine, { transport })).read(() => undefined);
-  await ensemble.close(id);
-  await collectWarnings(async () => expect(await leader.commands.print()).toBe("{}"));
-  const upgraded = await ensemble.deploy(id, machine);
-  await collectWarnings(() => expect(upgraded.commands.print()).rejects.toThrow("copyState"));
 });

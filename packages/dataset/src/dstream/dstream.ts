@@ -399,9 +399,7 @@ export class DStream<T> {
     return windows.reduceByKey(fn as never, few) as DStream<Pair<K, Widen<V>>>;
   }
 
-  /** Releases up to 0.1.8 ignored this argument, so Spark's plain number is accepted. */
-  #partitionOptions(given: PartitionOptions | number | undefined): PartitionOptions {
-    const options = typeof given === "number" ? { partitionCount: given } : given;
+  #partitionOptions(options: PartitionOptions | undefined): PartitionOptions {
     const { partitionCount } = this.#graph.host.warnings.around(() => checkPartitionOptions("reduceByKey", options));
     return partitionCount === undefined ? {} : { partitionCount };
   }

@@ -35,10 +35,8 @@ export interface BatchEnd {
    * One for each call that ran, in order, except for those in a note. A batch may end early, after at least one call.
    */
   readonly answers: readonly CallAnswer[];
-  /**
-   * How long the calls ran, without their way to the worker and back. undefined: the worker is older and does not say.
-   */
-  readonly ranMs: number | undefined;
+  /** How long the calls ran, without their way to the worker and back. */
+  readonly ranMs: number;
 }
 
 /** The place of a batch, and the receiver of the notes of its calls. */

@@ -1,17 +1,14 @@
-// A snapshot begins with the table of answers. A table that would not fit a message follows a head, in several chunks.
+// A snapshot begins with the table of answers. A large table follows a head, in several chunks.
 
-/** Release 0.1.5 reads only whole tables, so a table is split only near the default limit of a message. */
-const wholeBytesMax = 192 * 1024 * 1024;
 const pieceBytes = 8 * 1024 * 1024;
 /** Shorter than a row, so that no release takes the head for a table. */
 const headBytes = 4;
 
-export function splitTable(table: Uint8Array, bytesMax: number = wholeBytesMax): Uint8Array[] {
+export function splitTable(table: Uint8Array, bytesMax: number = pieceBytes): Uint8Array[] {
   if (table.length <= bytesMax) return [table];
-  const step = Math.min(pieceBytes, bytesMax);
   const head = new Uint8Array(headBytes);
   const chunks: Uint8Array[] = [head];
-  for (let start = 0; start < table.length; start += step) chunks.push(table.subarray(start, start + step));
+  for (let start = 0; start < table.length; start += bytesMax) chunks.push(table.subarray(start, start + bytesMax));
   new DataView(head.buffer).setUint32(0, chunks.length - 1, true);
   return chunks;
 }

@@ -35,7 +35,7 @@ const checkMs = 250;
  */
 export function deriveConfigNode({ roster, machine, replica, replication }: ConfigParts): () => void {
   const check = (): void => {
-    const { id: ownId, leader, applied, historyId } = replica.status();
+    const { id: ownId, leader, applied } = replica.status();
     const { voters, observers, position } = replica.config();
     if (leader !== ownId) return;
     const shown = readConfigNode(machine.tree).servers;
@@ -48,9 +48,7 @@ export function deriveConfigNode({ roster, machine, replica, replication }: Conf
     const servers = formatConfig(derived, 0n);
     // Until its first write, each server shows its own file. An import leaves it empty.
     const isShared = shown.size > 0 && (derived.size === 1 || machine.tree.get(specialPaths.config)?.mtimeMs !== 0n);
-    if (isShared && position > applied) return;
-    // While the log has no id, servers of an earlier release would take a change for a `reconfig`.
-    if (isShared && (historyId === undefined || servers === formatConfig(shown, 0n))) return;
+    if (isShared && (position > applied || servers === formatConfig(shown, 0n))) return;
     replication.propose(
       { serverId: anyServer, sessionId: 0n, xid: 0, ids: [], op: { type: "publishServers", servers } },
       0,
