@@ -17,7 +17,8 @@ export interface DocumentProgram {
 const allDocuments = [
   "*.md",
   "packages/*/README.md",
-  "docs/{*,{guide,how-to,reference,internals}/**/*}.md",
+  // Release 0.2.0 has `contributing` in place of `internals`.
+  "docs/{*,{guide,how-to,reference,internals,contributing}/**/*}.md",
   "examples/*/README.md",
   "packages/*/src/**/*.ts",
 ];
