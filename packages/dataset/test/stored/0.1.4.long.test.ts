@@ -6,7 +6,7 @@ import { createContext, struct, t } from "../../src/index.ts";
 import * as ml from "../../src/ml/index.ts";
 import { stream } from "../../src/streaming/index.ts";
 
-describe.each(["0.1.4.json", "0.1.10-as-0.1.4.json"])("%s", async (sample) => {
+describe.each(["0.1.4.json", "0.1.10-as-0.1.4.json", "0.2.0-as-0.1.4.json"])("%s", async (sample) => {
   const stored = await unpackStored(new URL(sample, import.meta.url));
   const at = (name: string): string => path.join(stored, name);
   const tutti = createContext();

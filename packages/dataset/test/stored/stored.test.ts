@@ -2,8 +2,7 @@ import { rm } from "node:fs/promises";
 import path from "node:path";
 import { unpackStored } from "@tutti/testkit";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { count, createContext, struct, t } from "../../src/index.ts";
-import { memorySink, stream, type StreamSource } from "../../src/streaming/index.ts";
+import { createContext } from "../../src/index.ts";
 
 const tutti = createContext({ timeZone: "UTC" });
 let stored: string;
@@ -44,34 +43,4 @@ test.each(["parquet", "csv", "json"] as const)("%s files of release 0.1.0 give t
   const frame = tutti.read[format](path.join(stored, format)).select("id", "name").orderBy("id");
   const found = (await frame.collect()) as readonly { readonly id: bigint | number; readonly name: string }[];
   expect(found.map(({ id, name }) => ({ id: Number(id), name }))).toEqual(rows.map(({ id, name }) => ({ id, name })));
-});
-
-test("a stream continues from a checkpoint of version 1", async () => {
-  const checkpoint = await unpackStored(new URL("stream-checkpoint-v1.json", import.meta.url));
-  const letters = [
-    ["a", "b"],
-    ["a", "c"],
-    ["a", "d"],
-  ];
-  const source: StreamSource<number> = {
-    isReplayable: true,
-    latest: async (after = 0) => (after < letters.length ? after + 1 : undefined),
-    read: async (after = 0) => (letters[after] ?? []).map((k) => ({ k })),
-  };
-  const counts = stream(tutti)
-    .schema(struct({ k: t.string }))
-    .from(source)
-    .groupBy("k")
-    .agg(() => ({ n: count() }));
-  const sink = memorySink<{ k: string; n: bigint }>();
-  // The second run reads what the first one has stored.
-  for (let run = 0; run < 2; run += 1) {
-    await (
-      await counts.writeTo(sink, { mode: "complete", checkpoint, trigger: "available-now" })
-    ).finished;
-    letters.push(["a"]);
-  }
-  await rm(checkpoint, { recursive: true });
-  expect(sink.rows.filter(({ k }) => k === "a").map(({ n }) => n)).toEqual([3n, 4n]);
-  expect(sink.lastRows).toHaveLength(4);
 });

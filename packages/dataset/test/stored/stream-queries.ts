@@ -59,7 +59,19 @@ const bounded = (c: Loose) => ({
 });
 const timed = (events: Loose): Loose => events.withWatermark("at", "1 minute");
 
-export const queries: Readonly<Record<string, readonly [OutputMode, (events: Loose) => Loose]>> = {
+export type StoredQuery = readonly [mode: OutputMode, build: (events: Loose) => Loose];
+
+/**
+ * The query of `stream-means-v2.json`, which release 0.1.1 has written. Versions 1 and 2 compare the shape of the plan.
+ * This plan has the name of a computed key, the copy of a plain key, and an expression of aggregates.
+ */
+export const means: StoredQuery = [
+  "complete",
+  (events) =>
+    events.groupBy("key", (c: Loose) => c.id.gt(2).as("isLate")).agg((c: Loose) => ({ mean: sum(c.id).div(count()) })),
+];
+
+export const queries: Readonly<Record<string, StoredQuery>> = {
   sums: ["complete", (events) => events.groupBy("key").agg((c: Loose) => ({ n: count(), total: sum(c.id) }))],
   bounded: ["complete", (events) => events.groupBy("key").agg(bounded)],
   lists: [
