@@ -91,7 +91,7 @@ export const simSuites: readonly Suite[] = [
   {
     kind: "sim",
     name: "mutants",
-    about: "small changes in the consensus core, which seeds or tests must find",
+    about: "small changes in the consensus core, and the share that seeds or the quick tests find",
     program: "packages/consensus/tools/mutants.ts",
   },
   {

@@ -8,7 +8,7 @@ const folder = process.env["MUTANT_RUN"];
 /** Tests may replace the clock. */
 const now = Date.now;
 /** A thread can serve many tests and does not see where one ends, so it reports a place again after this time. */
-const repeatMs = 50;
+let repeatMs = 50;
 const reportedAt = new Map<string, number>();
 
 /** Appends to the trace of the run, which has the tests and the mutants that they reach, in order. */
@@ -18,7 +18,7 @@ function trace(line: string): void {
 
 function reachMutants(...ids: string[]): void {
   for (const id of ids) {
-    if (now() - (reportedAt.get(id) ?? 0) < repeatMs) continue;
+    if (now() - (reportedAt.get(id) ?? -Infinity) < repeatMs) continue;
     reportedAt.set(id, now());
     trace(`mutant ${id}`);
   }
@@ -26,6 +26,8 @@ function reachMutants(...ids: string[]): void {
 
 /** Notes that the following mutants are reached by this test, or by the shared code of this file. */
 export function traceTest(id: string): void {
+  // This thread sees each test begin, so one report for each test is enough.
+  repeatMs = Infinity;
   reportedAt.clear();
   trace(`test ${id}`);
 }

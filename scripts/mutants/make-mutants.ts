@@ -7,10 +7,10 @@ import { createRefusal } from "./compiler.ts";
 /** One small change of the sources that a programmer could make by mistake. */
 export interface Mutant {
   readonly id: string;
-  /** Relative to the folder. */
+  /** Relative to the root of the repository. */
   readonly file: string;
+  readonly url: string;
   readonly line: number;
-  readonly operator: string;
   /** The source text, and the text that replaces it. */
   readonly original: string;
   readonly replacement: string;
@@ -29,9 +29,11 @@ export type Texts = Readonly<Record<string, string>>;
 
 export interface MadeMutants {
   readonly mutants: readonly Mutant[];
-  /** Returns the source files with these mutants, of which at most one is active. */
-  readonly textsWith: (ids: ReadonlySet<string>) => Texts;
+  /** Returns the unchanged code of these mutants' files, which calls the global `reachMutants` at each of them. */
+  readonly probedTexts: (mutants: readonly Mutant[]) => Texts;
 }
+
+const folder = new URL("../../", import.meta.url);
 
 type Logger = ConstructorParameters<typeof Instrumenter>[0];
 
@@ -51,10 +53,10 @@ const silent: Logger = {
 };
 
 /**
- * Creates the mutants of the matching files of a folder. Strings stay unchanged, because they are names that the
+ * Creates the mutants of the files that match patterns. Strings stay unchanged, because they are names that the
  * compiler checks, or messages. Assertions stay unchanged too.
  */
-export async function makeMutants(folder: URL, patterns: readonly string[]): Promise<MadeMutants> {
+export async function makeMutants(patterns: readonly string[]): Promise<MadeMutants> {
   const names = globSync(patterns, { cwd: folder }).toSorted();
   const files = names.map((name) => ({ name, mutate: true, content: readFileSync(new URL(name, folder), "utf8") }));
   const contents = new Map(files.map(({ name, content }) => [name, content]));
@@ -74,41 +76,32 @@ export async function makeMutants(folder: URL, patterns: readonly string[]): Pro
     // Without parentheses, a changed operator could take other operands.
     const inserted = operator === "LogicalOperator" ? `(${replacement})` : replacement;
     const mutated = (): string => text.slice(0, start) + inserted + text.slice(end);
-    const isRefused = (): boolean => refuses(fileURLToPath(new URL(file, folder)), mutated());
+    const url = new URL(file, folder).href;
+    const isRefused = (): boolean => refuses(fileURLToPath(url), mutated());
     const isAtTopLevel = (): boolean => !isInFunction(text, { pos: start, end });
     const original = text.slice(start, end);
-    return [
-      { id, file, line: line + 1, operator, original, replacement, context, text: mutated, isAtTopLevel, isRefused },
-    ];
+    return [{ id, file, url, line: line + 1, original, replacement, context, text: mutated, isAtTopLevel, isRefused }];
   });
-  const textsWith = (ids: ReadonlySet<string>): Texts =>
-    Object.fromEntries(made.files.map(({ name, content }) => [new URL(name, folder).href, withOnly(content, ids)]));
-  return { mutants, textsWith };
+  const instrumented = new Map(made.files.map(({ name, content }) => [new URL(name, folder).href, content]));
+  const probedTexts = (chosen: readonly Mutant[]): Texts => {
+    const ids = new Set(chosen.map(({ id }) => id));
+    const urls = [...new Set(chosen.map(({ url }) => url))];
+    return Object.fromEntries(urls.map((url) => [url, withProbes(instrumented.get(url) ?? "", ids)]));
+  };
+  return { mutants, probedTexts };
 }
 
-/** Removes the code for other mutants, because thousands of checks would take longer than the code itself. */
-function withOnly(text: string, ids: ReadonlySet<string>): string {
+/**
+ * Replaces Stryker's switches by calls of a global, which also works in a function that is sent away. Other mutants get
+ * no call, because thousands of them would take longer than the code itself.
+ */
+function withProbes(text: string, ids: ReadonlySet<string>): string {
   return text
-    .replaceAll(/\bstryMutAct_9fa48\("(\d+)"\)/g, (check, id: string) => (ids.has(id) ? check : "false"))
+    .replaceAll(/\bstryMutAct_9fa48\("\d+"\)/g, "false")
     .replaceAll(/\bstryCov_9fa48\(("\d+"(?:, "\d+")*)\)/g, (_counted, list: string) => {
       const kept = list.split(", ").filter((id) => ids.has(id.slice(1, -1)));
-      return kept.length === 0 ? "0" : `stryCov_9fa48(${kept.join(", ")})`;
+      return kept.length === 0 ? "0" : `globalThis.reachMutants?.(${kept.join(", ")})`;
     });
-}
-
-/** Removes the code that records which mutants are reached. */
-export function withoutCounting(texts: Texts): Texts {
-  const entries = Object.entries(texts);
-  return Object.fromEntries(entries.map(([url, text]) => [url, text.replaceAll(/\bstryCov_9fa48\([", \d]+\)/g, "0")]));
-}
-
-/** Replaces Stryker's switches by calls of the global `reachMutants`, which also works in a function that is sent away. */
-export function withProbes(texts: Texts): Texts {
-  const probed = (text: string): string =>
-    text
-      .replaceAll(/\bstryMutAct_9fa48\("\d+"\)/g, "false")
-      .replaceAll('stryCov_9fa48("', 'globalThis.reachMutants?.("');
-  return Object.fromEntries(Object.entries(texts).map(([url, text]) => [url, probed(text)]));
 }
 
 /** Describes a mutant in one line. */

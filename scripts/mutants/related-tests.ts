@@ -1,15 +1,15 @@
 import path from "node:path";
 import type { Run, Test } from "./run-tests.ts";
 
-/** Returns the tests that have reached each mutant. What a file reaches before its first test counts for all its tests. */
+/** Returns the tests that have reached each mutant. Code that runs before the first test of a file or a run counts for all its tests. */
 export function testsByMutant({ passed, trace }: Run): ReadonlyMap<string, ReadonlySet<Test>> {
   const named = new Map([...Map.groupBy(passed, ({ id }) => id), ...Map.groupBy(passed, ({ file }) => file)]);
   const reaching = new Map<string, Set<Test>>();
-  let running: readonly Test[] = [];
+  let running: readonly Test[] = passed;
   for (const line of trace) {
     const name = line.slice(line.indexOf(" ") + 1);
     if (line.startsWith("test ")) running = named.get(name) ?? [];
-    else reaching.set(name, new Set([...(reaching.get(name) ?? []), ...running]));
+    else for (const test of running) reaching.set(name, (reaching.get(name) ?? new Set<Test>()).add(test));
   }
   return reaching;
 }

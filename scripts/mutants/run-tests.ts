@@ -11,10 +11,10 @@ export interface Test {
   readonly ms: number;
 }
 
-/** The quick tests whose paths contain one of the filters, or some tests of an earlier run. */
+/** The tests that match one of the filters, or some tests of an earlier run. */
 export type Selection = { readonly filters: readonly string[] } | { readonly tests: readonly Test[] };
 
-/** A message of test-process.ts. The second kind ends the run. */
+/** A message of the program that runs the tests. The second kind ends the run. */
 export type Report = { readonly passed: Test } | { readonly failure: string | undefined };
 
 export interface Run {
@@ -24,16 +24,21 @@ export interface Run {
   readonly trace: readonly string[];
 }
 
-/** Runs tests with replaced sources, until one fails or none has finished for `hangMs`. */
+/**
+ * Runs tests with replaced sources, until one fails or none has finished for `hangMs`. `program` receives the selection,
+ * lets its tests import load-texts.ts first, and sends reports.
+ */
 export async function runTests(
   selection: Selection,
-  { texts, hangMs }: { readonly texts: Texts; readonly hangMs: number },
+  { program, texts, hangMs }: { readonly program: URL; readonly texts: Texts; readonly hangMs: number },
 ): Promise<Run> {
   const folder = mkdtempSync(path.join(tmpdir(), "mutant-"));
   writeFileSync(path.join(folder, "texts.json"), JSON.stringify(texts));
   writeFileSync(path.join(folder, "trace.txt"), "");
   // The run has its own process group and temporary folder, because a killed test cleans up nothing.
-  const child = fork(new URL("test-process.ts", import.meta.url), {
+  const child = fork(program, {
+    // An endless mutant may allocate without a bound.
+    execArgv: [...process.execArgv, "--max-old-space-size=1024"],
     env: { ...process.env, MUTANT_RUN: folder, TMPDIR: folder },
     stdio: "ignore",
     detached: true,
@@ -46,7 +51,7 @@ export async function runTests(
   const passed: Test[] = [];
   const end = Promise.withResolvers<string | undefined>();
   const timer = setTimeout(end.resolve, hangMs, "a test hangs");
-  child.once("exit", () => end.reject(new Error("the test runner has crashed")));
+  child.once("exit", () => end.resolve("the process of the tests has ended"));
   child.on("message", (report: Report) => {
     timer.refresh();
     if ("passed" in report) passed.push(report.passed);

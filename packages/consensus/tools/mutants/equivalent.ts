@@ -331,7 +331,7 @@ export function isEquivalent(mutant: Mutant): boolean {
 }
 
 export function isThat({ file, context, original, replacement }: Mutant, one: Equivalent): boolean {
-  if (one.file !== file || one.line !== context) return false;
+  if (file !== `packages/consensus/src/core/${one.file}` || one.line !== context) return false;
   return one.original === flat(original) && one.replacement === flat(replacement);
 }
 
