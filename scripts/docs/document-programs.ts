@@ -61,8 +61,14 @@ export function expectedOf(code: string): DocumentProgram["expected"] {
   return [...code.matchAll(/^.*?\/\/ => (.*)$/gm)].map(([source, printed = ""]) => ({ source, printed }));
 }
 
+function withoutInternal(comment: string): string {
+  return /\* @internal\b/.test(comment) ? "" : comment;
+}
+
 function blocksOf(document: string, text: string): DocumentProgram[] {
-  const blocks = text.matchAll(/^([ \t]*\*?[ \t]*)```ts( no-run)?\n([\s\S]*?)^\1```/gm);
+  // Users neither see such comments, nor can they import what the comments describe.
+  const shown = document.endsWith(".ts") ? text.replaceAll(/\/\*\*[\s\S]*?\*\//g, withoutInternal) : text;
+  const blocks = shown.matchAll(/^([ \t]*\*?[ \t]*)```ts( no-run)?\n([\s\S]*?)^\1```/gm);
   return [...blocks].map(([, indent = "", mark, body = ""], index) => {
     const code = indent.includes("*") ? body.replaceAll(/^[ \t]*\* ?/gm, "") : body;
     return { title: `${document}, example ${index + 1}`, code, isRun: mark === undefined, expected: expectedOf(code) };

@@ -21,10 +21,15 @@ test("an own or inherited member without a comment is a fault, unless it is inte
       own: number;
       /** @internal */
       hidden: number;
-    }
+    }`);
+  expect(faults).toEqual(["Options.own: a description", "Options.inherited: a description"]);
+});
+
+test("an internal export of a public entry is a fault", () => {
+  const faults = faultsIn(`
     /** @internal */
     export interface Hidden { field: number }`);
-  expect(faults).toEqual(["Options.own: a description", "Options.inherited: a description"]);
+  expect(faults).toEqual(["Hidden: its place in the entry /internal"]);
 });
 
 test("a member of a core interface needs its parameters, its errors and an example", () => {
