@@ -1,4 +1,4 @@
-import { isFromIteration } from "@tutti/stdx";
+import { detailOf, isFromIteration } from "@tutti/stdx";
 import { checkArguments } from "./base/call-checks.ts";
 import { DatasetError } from "./base/dataset-error.ts";
 import { optionChecker, type OptionChecker } from "./base/option-checker.ts";
@@ -75,9 +75,10 @@ export function checkSqlScript(script: string, options?: SqlCheckOptions): reado
   return [...buffer.add(checkScript("checkSqlScript", script)), buffer.end()].flatMap((piece) => {
     const statement = statementOf(piece);
     if (statement === undefined) return [];
-    return errorsOf(piece.sql, state).map(({ plainMessage }) => {
-      const [, message = plainMessage, line] = /^([^]*?) \(line (\d+), column \d+\)\n/.exec(plainMessage) ?? [];
-      return { line: line === undefined ? statement.line : Number(line) + piece.linesBefore, message };
+    return errorsOf(piece.sql, state).map((error) => {
+      const position = detailOf(error, "position");
+      if (position === undefined) return { line: statement.line, message: error.plainMessage };
+      return { line: position.line + piece.linesBefore, message: position.what };
     });
   });
 }

@@ -36,7 +36,7 @@ export const linkVersion = 2;
 /** Maximum size of a hello. It is small, so a larger one does not come from a Tutti process. */
 export const helloBytesMax: number = 16 * 1024;
 
-export const versionRemedy = "install the same version of Tutti on both sides";
+const versionRemedy = "install the same version of Tutti on both sides";
 
 const refusalCodes: ReadonlySet<string> = new Set<LinkErrorCode>([
   "wrong-protocol",
@@ -100,7 +100,10 @@ function isIdentity(value: unknown): value is Identity {
 /** Returns why two peers cannot communicate; undefined if they can. */
 export function problemBetween(own: Identity, peer: Identity, peerLink: number): LinkError | undefined {
   if (peerLink !== linkVersion)
-    return new LinkError("wrong-version", `unsupported link version ${peerLink}, expected ${linkVersion}`);
+    return new LinkError(
+      "wrong-version",
+      `unsupported link version ${peerLink}, expected ${linkVersion}; ${versionRemedy}`,
+    );
   if (own.protocol !== peer.protocol) {
     return new LinkError(
       "wrong-protocol",

@@ -16,9 +16,11 @@ export { ChurningMap } from "./churning-map.ts";
 export { copyBytes } from "./copy-bytes.ts";
 export { copyDate, createDay, isMarkedDay, markDay, packDate, unpackDate } from "./days.ts";
 export { pause, startDeadline, timerMsMax } from "./deadline.ts";
+export { detailOf, detailsOf, hasRemedy, ownDetailsOf, withDetails, type ErrorDetail } from "./error-details.ts";
 export { guardListeners, runGuarded, type EventNames } from "./guard-listeners.ts";
 export { inParallel } from "./in-parallel.ts";
 export { isError, messageOf } from "./is-error.ts";
+export { isUnresolvedName } from "./is-unresolved-name.ts";
 export { checkNumber, kinds, problemsOfValues, type Kind } from "./kinds.ts";
 export { deadlineSignal, linkSignals, type LinkedSignal } from "./linked-signal.ts";
 export { guardLogger, lineLogger, logWarnings, warnLate, withLogger, type LineLoggerOptions } from "./logger.ts";
@@ -46,5 +48,5 @@ export {
 } from "./warnings.ts";
 export { clientTlsNames } from "./tls-names.ts";
 export { whenUnreachable } from "./when-unreachable.ts";
-export { withoutCode } from "./without-code.ts";
+export { codeInMessage, withoutCode } from "./without-code.ts";
 export { isOutOfSpace } from "./is-out-of-space.ts";

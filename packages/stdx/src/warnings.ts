@@ -1,4 +1,5 @@
 import type { AsyncLocalStorage } from "node:async_hooks";
+import type { ErrorDetail } from "./error-details.ts";
 import { hideCredentials } from "./hide-credentials.ts";
 
 /**
@@ -26,6 +27,7 @@ export interface Warning {
   readonly repeats?: boolean;
   /** True if it comes from background work or after a commit, so that no sink may throw. */
   readonly isLate?: boolean;
+  readonly details?: readonly ErrorDetail[];
 }
 
 export type WarningSink = (warning: Warning) => void;

@@ -5,3 +5,8 @@
 export function withoutCode(message: string): string {
   return message.replace(/^\[[a-z-]+\] /, "");
 }
+
+/** Returns the code at the start of a message that a log has stored without its error. undefined: it has none. */
+export function codeInMessage(message: string): string | undefined {
+  return /^\[([a-z-]+)\] /.exec(message)?.[1];
+}

@@ -1,4 +1,4 @@
-import { isError, messageOf, withoutCode } from "@tutti/stdx";
+import { isError, messageOf, ownDetailsOf, withDetails, withoutCode } from "@tutti/stdx";
 
 /**
  * Stable error codes. Programs should use `code`, because messages may change.
@@ -188,11 +188,13 @@ export class TopicsError extends Error {
 /** Returns an error with the same code, whose message begins with a place. */
 export function errorAt(place: string, error: TopicsError, remedy?: string): TopicsError {
   const message = `${place}: ${error.plainMessage}${remedy === undefined ? "" : `; ${remedy}`}`;
-  return new TopicsError(error.code, message, { cause: error.cause ?? error, maybeApplied: error.maybeApplied });
+  const options = { cause: error.cause ?? error, maybeApplied: error.maybeApplied };
+  return withDetails(new TopicsError(error.code, message, options), ...ownDetailsOf(error));
 }
 
 export function unknownTopic(name: string): TopicsError {
-  return new TopicsError("unknown-topic", `topic ${name} does not exist`);
+  const error = new TopicsError("unknown-topic", `topic ${name} does not exist`);
+  return withDetails(error, { kind: "no-topic", topic: name });
 }
 
 export function closedError(): TopicsError {

@@ -46,8 +46,8 @@ test.each<[TopicSettings, TopicSettings]>([
 });
 
 test("openTopic is silent about equal settings in another spelling", async () => {
-  const wanted = { "retention.ms": "1e6", "cleanup.policy": "delete, compact", "segment.ms": undefined };
-  expect(await reopen({ ...both, "retention.ms": 1e6, "segment.ms": 5 }, wanted as TopicSettings)).toEqual([]);
+  const wanted = { "retention.ms": "1e6", "cleanup.policy": "delete, compact" };
+  expect(await reopen({ ...both, "retention.ms": 1e6, "segment.ms": 5 }, wanted)).toEqual([]);
 });
 
 test("openTopic warns of another number of partitions", async () => {

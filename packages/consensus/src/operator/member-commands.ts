@@ -44,7 +44,7 @@ async function repeat(
       if (await step()) return;
     } catch (thrown) {
       if (thrown instanceof ConflictError) throw thrown;
-      const [line = ""] = messageOf(thrown).split("\n");
+      const [line = ""] = messageOf(thrown).split("\n", 1);
       if (line !== reason) print(`waiting: ${line}`);
       reason = line;
     }

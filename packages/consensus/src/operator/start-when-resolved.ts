@@ -1,4 +1,4 @@
-import { messageOf, retry } from "@tutti/stdx";
+import { isUnresolvedName, messageOf, retry } from "@tutti/stdx";
 import type { Logger } from "../ports/logger.ts";
 
 const timeoutMs = 60_000;
@@ -11,7 +11,7 @@ const timeoutMs = 60_000;
 export function startWhenResolved<Server>(start: () => Promise<Server>, logger: Pick<Logger, "warn">): Promise<Server> {
   let hasWarned = false;
   const isRetryable = (thrown: unknown): boolean => {
-    if (!/getaddrinfo (ENOTFOUND|EAI_AGAIN)/.test(messageOf(thrown))) return false;
+    if (!isUnresolvedName(thrown)) return false;
     if (!hasWarned) logger.warn(`trying again for ${timeoutMs / 1000} s: ${messageOf(thrown)}`);
     hasWarned = true;
     return true;

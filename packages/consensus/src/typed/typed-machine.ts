@@ -1,3 +1,4 @@
+import { withDetails } from "@tutti/stdx";
 import { ConsensusError } from "../consensus-error.ts";
 import { formatZxid, type Zxid } from "../core/zxid.ts";
 import { crc32 } from "../log/crc32.ts";
@@ -231,7 +232,7 @@ export class TypedMachine {
   #checkVersion(version: number): void {
     if (version <= this.version) return;
     const problem = `the ensemble has switched to version ${version} of the machine, but this code has version ${this.version}`;
-    throw failure(`${problem}; start it with version ${version} or a later one`);
+    throw withDetails(failure(`${problem}; start it with version ${version} or a later one`), { kind: "old-machine" });
   }
 
   #checkInitial(): void {

@@ -1,4 +1,5 @@
 import { declareReading } from "@tutti/runtime/internal";
+import { detailOf, withDetails } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import { createRdd } from "../rdd/api/create-rdd.ts";
 import { checkRdd, RddHandle } from "../rdd/api/rdd-handle.ts";
@@ -31,9 +32,9 @@ export async function keepRows(rdd: Rdd<unknown>, mayCopy: boolean): Promise<Kep
     return kept;
   } catch (thrown) {
     kept.release();
-    const { code, message } = DatasetError.from(thrown);
+    const { code } = DatasetError.from(thrown);
     // If a function of the program has failed, the action of its output meets that error, and may handle it.
-    if (code !== "cannot-travel" && !message.includes(changedRow)) return asGiven;
+    if (code !== "cannot-travel" && detailOf(thrown, "changed-row") === undefined) return asGiven;
     const kinds = "getters, hidden properties or unregistered classes";
     return { ...asGiven, obstacle: `its rows have objects with ${kinds}; map them to plain objects` };
   }
@@ -66,7 +67,7 @@ function checkRow(row: unknown, isEncoded: boolean): unknown {
     const names = prototype === Object.prototype || isCollection ? Object.getOwnPropertyNames(part) : [];
     const hasGetter = names.some((name) => Object.getOwnPropertyDescriptor(part, name)?.get !== undefined);
     const hasHidden = names.length > (isCollection ? 0 : values.length);
-    if (hasGetter || (isEncoded && hasHidden)) throw new Error(changedRow);
+    if (hasGetter || (isEncoded && hasHidden)) throw withDetails(new Error(changedRow), { kind: "changed-row" });
     for (const value of values) {
       if (typeof value !== "object" || value === null || seen?.has(value) === true) continue;
       seen ??= new Set();

@@ -1,6 +1,6 @@
 // The source of `textFileStream`. DStreams have no options for bad input, so no file may block a checkpoint.
 import { buffer } from "node:stream/consumers";
-import { inParallel } from "@tutti/stdx";
+import { detailOf, inParallel } from "@tutti/stdx";
 import { contentOf } from "../formats/compression/decompressed.ts";
 import { chooseEncoding, createDecoder } from "../formats/text/text-encoding.ts";
 import type { AnyFrame } from "../frame/columns/column-types.ts";
@@ -41,7 +41,7 @@ async function linesOf(names: readonly string[], { tutti }: StreamGraph): Promis
   if (names.length === 0) return [];
   const rdd = tutti.union(names.map((name) => tutti.textFile(name)));
   const lines = await rdd.collect().catch(async (thrown: unknown) => {
-    if (!String(thrown).includes("\ninvalid UTF-") && !String(thrown).includes("a zero byte")) throw thrown;
+    if (detailOf(thrown, "invalid-encoding") === undefined) throw thrown;
     return (await inParallel(names, replacedLines)).flat();
   });
   return lines.map((value) => ({ value }));

@@ -1,4 +1,5 @@
 import type { IncomingHttpHeaders } from "node:http";
+import { withDetails } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import type { FileStatus, FileVersion } from "./file-access.ts";
 
@@ -34,5 +35,6 @@ export function statusIn(headers: IncomingHttpHeaders): FileStatus {
 
 /** `name`: a file, with its scheme. */
 export function fileChanged(name: string): DatasetError {
-  return new DatasetError("unreadable", `${name} changed while it was being read; run the query again`);
+  const error = new DatasetError("unreadable", `${name} changed while it was being read; run the query again`);
+  return withDetails(error, { kind: "file-changed" });
 }

@@ -14,7 +14,7 @@ import {
 } from "node:fs/promises";
 import type { Dirent, Stats } from "node:fs";
 import { dirname, join } from "node:path";
-import { inParallel } from "@tutti/stdx";
+import { inParallel, withDetails } from "@tutti/stdx";
 import { makeDirectoryDurably, removeWithRetry, renameWithRetry, syncDirectory, syncFile } from "@tutti/stdx/files";
 import { DatasetError } from "../base/dataset-error.ts";
 import { cleanUp } from "./publish/clean-up.ts";
@@ -199,13 +199,17 @@ async function writing<T>(name: string, work: Promise<T>): Promise<T> {
     if (code === "ENOTEMPTY" || code === "EEXIST") {
       throw new DatasetError("output-exists", `${name} already exists; remove it or choose another name`);
     }
-    throw new DatasetError("write-failed", `${name} cannot be written: ${String(thrown)}`, { cause: thrown });
+    const error = new DatasetError("write-failed", `${name} cannot be written: ${String(thrown)}`, { cause: thrown });
+    throw code === "ENAMETOOLONG" ? withDetails(error, { kind: "long-name", path: name }) : error;
   }
 }
 
 function unreadable(name: string, thrown: unknown): DatasetError {
   const code = isMissing(thrown) ? "not-found" : "unreadable";
-  return new DatasetError(code, `${name} cannot be read: ${String(thrown)}`, { cause: thrown });
+  const error = new DatasetError(code, `${name} cannot be read: ${String(thrown)}`, { cause: thrown });
+  // Windows and macOS report missing rights as EPERM.
+  const isDenied = ["EACCES", "EPERM"].includes((thrown as NodeJS.ErrnoException).code ?? "");
+  return isDenied ? withDetails(error, { kind: "denied", by: "files" }) : error;
 }
 
 function isMissing(thrown: unknown): boolean {

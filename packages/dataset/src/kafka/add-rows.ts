@@ -1,3 +1,4 @@
+import { detailOf } from "@tutti/stdx";
 import { extendMessage } from "../base/extend-message.ts";
 import { shorten } from "../base/shorten.ts";
 import type { AnyFrame } from "../frame/columns/column-types.ts";
@@ -71,11 +72,14 @@ function withRejectedRow(
     const remedy = "shorten or filter such rows, or raise max.message.bytes of the topic";
     return extendMessage(thrown, `the largest row of this request of ${caller} is ${shorten(largest?.row)}; ${remedy}`);
   }
-  const [, topic, given] = /partition must .* for topic (\S+), got ([^;]+)/.exec(String(thrown)) ?? [];
-  const [, missing] = /topic (.*) does not exist/.exec(String(thrown)) ?? [];
-  const [, compacted] = /(\S+)-\d+: .*compacted topic/i.exec(String(thrown)) ?? [];
+  const wrong = detailOf(thrown, "no-partition");
+  const missing = detailOf(thrown, "no-topic")?.topic;
+  const compacted = detailOf(thrown, "no-key")?.topic;
   const causes: readonly (readonly [isCause: (record: NewRecord) => boolean, remedy: string])[] = [
-    [(record) => record.topic === topic && String(record.partition) === given, "give it another partition, or NULL"],
+    [
+      (record) => record.topic === wrong?.topic && String(record.partition) === wrong.partition,
+      "give it another partition, or NULL",
+    ],
     [(record) => record.topic === missing, "create the topic, or filter such rows"],
     [(record) => record.topic === compacted && (record.key ?? null) === null, "give it a key, or filter such rows"],
   ];

@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { createInterface } from "node:readline";
-import { warnOnce } from "@tutti/stdx";
+import { detailOf, messageOf, warnOnce } from "@tutti/stdx";
+import { DatasetError } from "../base/dataset-error.ts";
 import { StatementBuffer } from "../frame/sql/session/statement-buffer.ts";
 import { runStatements, type Shell } from "./run-statements.ts";
 
@@ -54,9 +55,7 @@ export async function runPrompt(shell: Shell): Promise<void> {
       for (const { sql } of buffer.add(`${line}\n`))
         await runStatements(shell, sql.trimStart(), { signal: running.signal });
     } catch (thrown) {
-      errors.write(
-        `${running.signal.aborted ? "canceled" : (thrown as Error).message.replace(/\nin the statement .*$/, "")}\n`,
-      );
+      errors.write(`${running.signal.aborted ? "canceled" : withoutStatement(thrown)}\n`);
     }
     running = undefined;
     prompt();
@@ -84,4 +83,10 @@ function writeHistory(file: string, history: readonly string[]): void {
       `cannot write the history: ${(thrown as Error).message}; set TUTTI_SQL_HISTORY to another file`,
     );
   }
+}
+
+/** The user has just typed the statement. */
+function withoutStatement(thrown: unknown): string {
+  const what = detailOf(thrown, "in-script")?.what;
+  return what === undefined ? messageOf(thrown) : `[${DatasetError.from(thrown).code}] ${what}`;
 }

@@ -1,4 +1,5 @@
 import { randomUUID } from "node:crypto";
+import { detailOf } from "@tutti/stdx";
 import { untilAborted } from "../base/aborted.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import type { SparkSession } from "./session.ts";
@@ -77,7 +78,7 @@ export async function sessionExists(session: SparkSession): Promise<boolean> {
     await session.call((fields) => session.client.releaseExecute({ ...fields, ...request }));
     return true;
   } catch (thrown) {
-    if (!String(thrown).includes("SESSION_NOT_FOUND")) ignoreRefusal(thrown);
+    if (detailOf(thrown, "spark")?.condition !== "INVALID_HANDLE.SESSION_NOT_FOUND") ignoreRefusal(thrown);
     return false;
   }
 }
@@ -85,6 +86,7 @@ export async function sessionExists(session: SparkSession): Promise<boolean> {
 function ignoreRefusal(thrown: unknown): undefined {
   const isRefusal =
     thrown instanceof DatasetError &&
-    (["query-failed", "not-authorized", "invalid-value"].includes(thrown.code) || thrown.message.includes("HTTP 400"));
+    (["query-failed", "not-authorized", "invalid-value"].includes(thrown.code) ||
+      detailOf(thrown, "spark")?.httpStatus === 400);
   if (!isRefusal) throw thrown;
 }

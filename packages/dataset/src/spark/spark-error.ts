@@ -1,8 +1,9 @@
 import { Code, ConnectError } from "@connectrpc/connect";
 import { fromBinary } from "@bufbuild/protobuf";
-import { isError } from "@tutti/stdx";
+import { isError, withDetails, type ErrorDetail } from "@tutti/stdx";
 import { DatasetError, type DatasetErrorCode } from "../base/dataset-error.ts";
 import { ErrorInfoSchema } from "@tutti/spark-wire/error_info";
+import { errorOfGuard, parseGuard, type Guard } from "../base/guard-text.ts";
 
 /** Codes of Spark's error conditions, by how their names begin. The first one that fits counts. */
 const codes: readonly (readonly [code: DatasetErrorCode, conditions: string])[] = [
@@ -112,7 +113,8 @@ export function fromSpark(thrown: unknown, details: string = ""): DatasetError {
   const ours = ownErrorOf(thrown);
   if (ours !== undefined) return ours;
   const { condition, message, isBroken, credentials } = failureOf(thrown);
-  const make = (code: DatasetErrorCode, text: string): DatasetError => new DatasetError(code, text, { cause: thrown });
+  const make = (code: DatasetErrorCode, text: string): DatasetError =>
+    withDetails(new DatasetError(code, text, { cause: thrown }), ...detailsIn(condition, message));
   if (condition?.startsWith("INVALID_HANDLE.SESSION") === true) {
     const lost = "its views, functions and cached frames are lost, so reconnect and recreate them";
     return make(
@@ -131,15 +133,33 @@ export function fromSpark(thrown: unknown, details: string = ""): DatasetError {
   }
   if (credentials === "rejected") return make("not-authorized", `Spark rejected the request: ${firstLines(message)}`);
   if (isBroken || /^HTTP \d+/.test(message)) return make("connection-lost", `cannot connect to Spark: ${message}`);
-  const own = /tutti:([a-z-]+):(.*?)(?: SQLSTATE.*)?$/m.exec(
-    /\[USER_RAISED_EXCEPTION\].*/.exec(details)?.[0] ?? firstLines(message),
-  );
-  if (own !== null) return make(own[1] as DatasetErrorCode, own[2] ?? "");
+  const guard = guardIn(/\[USER_RAISED_EXCEPTION\].*/.exec(details)?.[0] ?? firstLines(message));
+  if (guard !== undefined) return errorOfGuard(guard, { cause: thrown });
   const code = codeOf(condition);
   const loss = /\[CHECKPOINT_RDD_BLOCK_ID_NOT_FOUND\]/.exec(details)?.[0];
   if (loss !== undefined)
     return make(code, `Spark: ${loss} cached rows were lost with an executor; run the action again`);
   return make(code, `Spark: ${firstLines(message)}${code === "not-found" ? localFiles : causeOfRead(details)}`);
+}
+
+/** A guard starts a line, or follows the name of an error. Elsewhere, such a text is a value of the user. */
+function guardIn(message: string): Guard | undefined {
+  return parseGuard(
+    /(?:^|\[USER_RAISED_EXCEPTION\] |Exception: )(tutti:.*?)(?: SQLSTATE.*)?$/m.exec(message)?.[1] ?? "",
+  );
+}
+
+function detailsIn(condition: string | undefined, message: string): readonly ErrorDetail[] {
+  const status = /^HTTP (\d+)/.exec(message)?.[1];
+  const spark: ErrorDetail = {
+    kind: "spark",
+    ...(condition !== undefined && { condition }),
+    ...(status !== undefined && { httpStatus: Number(status) }),
+  };
+  const hasNoTable =
+    /PATH_(?:NOT_FOUND|DOES_NOT_EXIST)|DELTA_(?:MISSING|NOT_A)_DELTA_TABLE/.test(condition ?? "") ||
+    / is not a Delta table\./.test(firstLines(message));
+  return hasNoTable ? [spark, { kind: "no-table" }] : [spark];
 }
 
 /** Returns the reason that `FAILED_READ_FILE` hides, if it is about the form of a CSV or JSON file. */
@@ -167,8 +187,8 @@ function shortLine(line: string): string {
 /** Converts the failure of a stream query. Spark wraps the cause in `STREAM_FAILED`, and appends the plan. */
 export function fromStreamFailure(message: string): DatasetError {
   const cause = firstLines(message.replace(/^[^]*? terminated with exception: /, "").split("\n===")[0] ?? "");
-  const own = /tutti:([a-z-]+):(.*?)(?: SQLSTATE.*)?$/m.exec(cause);
-  if (own !== null) return new DatasetError(own[1] as DatasetErrorCode, own[2] ?? "");
+  const guard = guardIn(cause);
+  if (guard !== undefined) return errorOfGuard(guard);
   return new DatasetError(codeOf(/\[([A-Z][A-Z0-9_.]+)\]/.exec(cause)?.[1]), `Spark: ${cause}`);
 }
 

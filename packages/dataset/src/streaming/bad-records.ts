@@ -1,5 +1,5 @@
 import { isUtf8 } from "node:buffer";
-import { warnOnce } from "@tutti/stdx";
+import { hasRemedy, warnOnce, withDetails } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import { struct, t, type Struct } from "../frame/columns/schema.ts";
 import type { BadRecord, SourceBatch } from "../frame/streams/stream-source.ts";
@@ -86,6 +86,7 @@ export async function writeDeadLetters(
 /** Adds to the error of a malformed record how a query gets past it. */
 export function withRemedy(error: Error): Error {
   const remedy = '; to continue after malformed records, pass badRecords: "skip" or { deadLetters } to writeTo';
-  if (!error.message.endsWith(remedy)) error.message += remedy;
-  return error;
+  if (hasRemedy(error, "bad-records")) return error;
+  error.message += remedy;
+  return withDetails(error, { kind: "has-remedy", remedy: "bad-records" });
 }

@@ -1,4 +1,4 @@
-import { createDay } from "@tutti/stdx";
+import { createDay, withDetails } from "@tutti/stdx";
 import { registerValueClass } from "@tutti/runtime/internal";
 import { checkArguments } from "../base/call-checks.ts";
 import { DatasetError } from "../base/dataset-error.ts";
@@ -289,10 +289,11 @@ export function interval(parts: {
 export function safeNumber(value: bigint, column: string): number {
   const number = Number(value);
   if (Number.isSafeInteger(number)) return number;
-  throw new DatasetError(
+  const error = new DatasetError(
     "overflow",
     `the value ${value} in column ${JSON.stringify(column)} is outside the safe integer range (2^53); read it as a bigint`,
   );
+  throw withDetails(error, { kind: "placed" });
 }
 
 /** Returns a day, counted from 1970, as a text such as `2001-02-03`. */

@@ -1,5 +1,6 @@
 import type { AsyncResource } from "node:async_hooks";
 import { inspect } from "node:util";
+import { ownDetailsOf, withDetails } from "@tutti/stdx";
 import { RuntimeError } from "../runtime-error.ts";
 import type { CallEnd } from "./call-loop.ts";
 import { isThenable } from "./call-notes.ts";
@@ -198,7 +199,7 @@ export function errorOfItem({
   const message = `${error.plainMessage}; in item ${index}, ${shown.length > 100 ? `${shown.slice(0, 100)}…` : shown}`;
   const { code, refusal } = error;
   const options = { itemIndex: index, ...("cause" in error && { cause: error.cause }), ...(refusal && { refusal }) };
-  return new RuntimeError(code, message, options);
+  return withDetails(new RuntimeError(code, message, options), ...ownDetailsOf(error));
 }
 
 /** Returns the results in the order of the items. The first failure or the signal ends all calls. */

@@ -1,4 +1,4 @@
-import { isError, messageOf, withoutCode } from "@tutti/stdx";
+import { isError, messageOf, withDetails, withoutCode } from "@tutti/stdx";
 import type { JobFailure } from "../core/job-events.ts";
 import type { JobGraph } from "../core/job.ts";
 import type { SchedulerOutcome } from "../core/scheduler.ts";
@@ -24,20 +24,24 @@ export function errorOfOutcome(
   outcome: Extract<SchedulerOutcome, { kind: "failed" | "outputsLost" }>,
   thrown: unknown,
 ): RuntimeError {
-  const options = { cause: thrown };
   if (outcome.kind === "outputsLost") {
     const last = isError(thrown) ? `; last: ${withoutCode(thrown.message)}` : "";
     const what = `stage ${outcome.stage} (${stages[outcome.stage]?.name}): its outputs were lost ${outcome.runCount} times`;
-    return new RuntimeError("block-lost", what + last, options);
+    return new RuntimeError("block-lost", what + last, { cause: thrown });
   }
   const { task, attemptCount } = outcome;
+  if (thrown instanceof RuntimeError && thrown.code === "no-workers") return thrown;
   const where = `stage ${task.stage} (${stages[task.stage]?.name}), partition ${task.partition}`;
+  return withDetails(errorOfTask(where, thrown, attemptCount), { kind: "failed-stage", stage: task.stage });
+}
+
+function errorOfTask(where: string, thrown: unknown, attemptCount: number): RuntimeError {
+  const options = { cause: thrown };
   if (thrown instanceof RuntimeError) {
     if (causeOf(thrown) !== "task") {
       const what = `${where}: ${attemptCount} attempts lost their worker; the last: ${thrown.plainMessage}`;
       return new RuntimeError("worker-lost", what, options);
     }
-    if (thrown.code === "no-workers") return thrown;
     if (thrown.code === "out-of-memory")
       return new RuntimeError("out-of-memory", `${where}: ${thrown.plainMessage}`, options);
   }
@@ -46,8 +50,15 @@ export function errorOfOutcome(
 
 /** Errors for bad input have their own code. An error of the user's function becomes the cause. */
 export function taskFailed(where: string, thrown: unknown): RuntimeError {
-  const message = messageOf(thrown).replace(/^\[task-failed\] /, "");
+  const message =
+    isError(thrown) && Reflect.get(thrown, "code") === "task-failed" ? withoutCode(thrown.message) : messageOf(thrown);
   return new RuntimeError("task-failed", `${where}: ${message}`, { cause: thrown });
+}
+
+export function heapExceeded(why: string, cause: unknown): RuntimeError {
+  const advice = "raise heapBytesMax, or use more partitions to make tasks smaller";
+  const message = `the task exceeded the memory limit of its thread (${why}); ${advice}`;
+  return withDetails(new RuntimeError("task-failed", message, { cause }), { kind: "task-memory", advice });
 }
 
 export function closedDuring({ name }: JobGraph): RuntimeError {
@@ -55,7 +66,8 @@ export function closedDuring({ name }: JobGraph): RuntimeError {
 }
 
 export function keptLost(key: string): RuntimeError {
-  return new RuntimeError("kept-lost", `the outputs persisted as ${key} were released, or lost with their worker`);
+  const message = `the outputs persisted as ${key} were released, or lost with their worker`;
+  return withDetails(new RuntimeError("kept-lost", message), { kind: "kept-lost", key });
 }
 
 export function interruption(reason: unknown, jobName: string): RuntimeError {

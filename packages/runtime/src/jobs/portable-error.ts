@@ -1,6 +1,6 @@
 import { inspect } from "node:util";
 import { serialize } from "node:v8";
-import { isError, withoutCode } from "@tutti/stdx";
+import { detailOf, isError, ownDetailsOf, withDetails, withoutCode, type ErrorDetail } from "@tutti/stdx";
 import { deserializeValue } from "../codec/deserialize-value.ts";
 import { packClasses, unpackClasses, type Packed } from "../codec/pack-classes.ts";
 import { registeredClassOf } from "../codec/registered-classes.ts";
@@ -20,6 +20,8 @@ export interface PortableError {
   readonly errors?: readonly PortableError[];
   /** Its enumerable fields, each serialized by V8 and in base64, so that the whole error is JSON. */
   readonly fields?: readonly (readonly [name: string, value: string])[];
+  /** @internal */
+  readonly details?: readonly ErrorDetail[];
 }
 
 /** Longer chains of causes are cut, because they may be cyclic. */
@@ -56,6 +58,7 @@ export function portError(thrown: unknown, depth: number = 0): PortableError {
   // Errors among the errors are not followed, because their number would multiply.
   const errors =
     thrown instanceof AggregateError && Array.isArray(thrown.errors) && depth < causesMax ? thrown.errors : [];
+  const details = ownDetailsOf(thrown);
   return {
     name: thrown.name,
     message: thrown.message,
@@ -64,6 +67,7 @@ export function portError(thrown: unknown, depth: number = 0): PortableError {
     cause: thrown.cause === undefined || depth >= causesMax ? undefined : portError(thrown.cause, depth + 1),
     ...(base === undefined ? {} : { base }),
     ...(errors.length === 0 ? {} : { errors: errors.slice(0, errorsMax).map((one) => portError(one, causesMax)) }),
+    ...(details.length === 0 ? {} : { details }),
     ...fieldsOf(thrown),
   };
 }
@@ -105,7 +109,7 @@ export function reviveError(ported: PortableError): Error {
   for (const [name, bytes] of ported.fields ?? []) {
     Object.defineProperty(error, name, { value: fieldOf(bytes), writable: true, enumerable: true, configurable: true });
   }
-  return withRegisteredClass(error);
+  return withDetails(withRegisteredClass(error), ...(ported.details ?? []));
 }
 
 /** Returns the instance that an error carries, or the error itself if this thread cannot build one. */
@@ -168,10 +172,11 @@ const uncaughtText = "nothing caught an error of this function or an earlier one
  * effects.
  */
 export function uncaughtError(cause: Error): RuntimeError {
-  return new RuntimeError("task-failed", `${uncaughtText}: ${cause.message}`, { cause });
+  const error = new RuntimeError("task-failed", `${uncaughtText}: ${cause.message}`, { cause });
+  return withDetails(error, { kind: "uncaught" });
 }
 
 /** True for a result of {@link uncaughtError}, also from a worker. */
 export function isUncaught(thrown: unknown): boolean {
-  return thrown instanceof RuntimeError && thrown.message.includes(uncaughtText);
+  return thrown instanceof RuntimeError && detailOf(thrown, "uncaught") !== undefined;
 }

@@ -15,7 +15,7 @@
 // Only one attempt of each task counts, with its rows and its notes, such as additions to accumulators. An error of a
 // task ends the job, whose promise settles when the lane has stopped the other attempts or given up on them.
 // See docs/internals/design/0030-rdd-jobs.md.
-import { assert, linkSignals } from "@tutti/stdx";
+import { assert, detailOf, linkSignals } from "@tutti/stdx";
 import type { EventEmitter } from "eventemitter3";
 import { processClock, type Clock } from "../clock.ts";
 import { divideSlices, type DividedSlice, type SliceRows } from "../core/divide-slices.ts";
@@ -351,10 +351,12 @@ class JobLoop<Block, R> {
       const willRetry = effects.outcome === undefined;
       const worker = this.#workers.get(`${stage}.${partition}.${attempt}`);
       const where = worker === undefined ? {} : { worker };
+      // The event names the worker in a field.
+      const fault = worker === undefined ? undefined : detailOf(thrown, "worker-fault");
       this.#run.emitter.emit("taskFailed", {
         jobId: this.#run.jobId,
         ...task,
-        message,
+        message: fault === undefined ? message : String(new RuntimeError("worker-lost", fault.what)),
         willRetry,
         ...where,
         atMs: monotonicMs,

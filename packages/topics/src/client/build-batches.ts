@@ -1,4 +1,4 @@
-import { showValue } from "@tutti/stdx";
+import { showValue, withDetails } from "@tutti/stdx";
 import { murmur2 } from "../core/murmur2.ts";
 import { buildBatch } from "../core/record-batch.ts";
 import { type BatchRecord, encodeRecords } from "../core/records.ts";
@@ -174,10 +174,11 @@ function choosePartition(
 ): number {
   if (given === undefined) return key === null ? spare % partitionCount : partitionOf(key, partitionCount);
   if (Number.isInteger(given) && given >= 0 && given < partitionCount) return given;
-  throw new TopicsError(
+  const error = new TopicsError(
     "unknown-topic",
     `partition must be an integer from 0 to ${partitionCount - 1} for topic ${topic}, got ${showValue(given)}`,
   );
+  throw withDetails(error, { kind: "no-partition", topic, partition: String(given) });
 }
 
 /**

@@ -1,3 +1,4 @@
+import { ownDetailsOf, withDetails } from "@tutti/stdx";
 import { TopicsError, type TopicsErrorCode } from "../topics-error.ts";
 
 /**
@@ -47,5 +48,6 @@ export function isMaybeApplied(thrown: unknown): boolean {
 export function withMaybeApplied(thrown: unknown, maybeApplied: boolean): unknown {
   if (!(thrown instanceof TopicsError) || thrown.maybeApplied === maybeApplied) return thrown;
   const options = { ...("cause" in thrown && { cause: thrown.cause }), maybeApplied };
-  return Object.assign(new TopicsError(thrown.code, thrown.plainMessage, options), { stack: thrown.stack });
+  const copy = withDetails(new TopicsError(thrown.code, thrown.plainMessage, options), ...ownDetailsOf(thrown));
+  return Object.assign(copy, { stack: thrown.stack });
 }

@@ -1,4 +1,4 @@
-import { createBackoff, formatAddress, offAbort, onAbort, withoutCode } from "@tutti/stdx";
+import { createBackoff, detailsOf, formatAddress, offAbort, onAbort, withDetails, withoutCode } from "@tutti/stdx";
 import { isRejection, withMaybeApplied } from "../client/maybe-applied.ts";
 import type { CallScope } from "../client/backend.ts";
 import type { TopicPartition } from "../core/transaction.ts";
@@ -189,7 +189,7 @@ export class Cluster {
       const sinceMs = ((firstAtMs ??= {})[code] ??= performance.now());
       if (isOnce || !deadline.allowsRetry() || performance.now() - sinceMs >= (retryMsByCode[code] ?? 0)) {
         if (code !== "connection-lost" && code !== "not-leader")
-          throw new TopicsError(code, `${start}: ${plainMessage}`);
+          throw withDetails(new TopicsError(code, `${start}: ${plainMessage}`), ...detailsOf(failure));
         const cause = this.#isLeaderless
           ? "; the servers last reported no leader, so check that a majority of them runs and is connected"
           : "";

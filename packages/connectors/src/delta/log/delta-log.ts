@@ -1,6 +1,6 @@
 import { DatasetError } from "@tutti/dataset";
 import { storage } from "@tutti/dataset/tables";
-import { inParallel } from "@tutti/stdx";
+import { inParallel, withDetails } from "@tutti/stdx";
 import type { Action, AddFile } from "./actions.ts";
 import { classicName, readCheckpoint } from "./checkpoint.ts";
 import { commitPath, listLog, logPath, readCheckpointHint, readCommit, type TableAccess } from "./log-files.ts";
@@ -29,7 +29,8 @@ const recent = new Map<string, Snapshot>();
 const recentMax = 16;
 
 export function notATable(root: string): DatasetError {
-  return new DatasetError("not-found", `${root} is not a Delta table, because it has no commit in _delta_log`);
+  const error = new DatasetError("not-found", `${root} is not a Delta table, because it has no commit in _delta_log`);
+  return withDetails(error, { kind: "no-table" });
 }
 
 /** Keeps the last snapshot and the last list of files, so that later calls read only new commits. */

@@ -1,4 +1,4 @@
-import { assert, isError } from "@tutti/stdx";
+import { assert, detailOf, isError } from "@tutti/stdx";
 import type { LoggedConfiguration, Members } from "../../core/configuration.ts";
 import type { Entry } from "../../core/entry.ts";
 import type { ReplicaMessage } from "../../core/messages.ts";
@@ -228,7 +228,7 @@ export class StackNode<M extends Machine> extends SimVictim {
   /** Handles a replica that has stopped. Only a failed or damaged disk may cause that. The replica is started again. */
   #stopped(error: unknown): void {
     // Old code must refuse to run after a switch, and its operator then deploys the next version.
-    if (isError(error) && error.message.includes("the ensemble has switched to version")) {
+    if (detailOf(error, "old-machine") !== undefined) {
       this.versionIndex = Math.min(this.versionIndex + 1, (this.#options.workload.versions?.length ?? 1) - 1);
       return this.stoppedByDisk();
     }

@@ -6,7 +6,7 @@ import {
   type TransportTls,
 } from "@tutti/consensus";
 import { createServerRoster } from "@tutti/consensus/internal";
-import { kinds, type OptionNames, showValue } from "@tutti/stdx";
+import { isUnresolvedName, kinds, showValue, type OptionNames } from "@tutti/stdx";
 import { checkArguments, checkOptions } from "../../call-checks.ts";
 import { type EnsembleConfig, membersOf, type ServerSpec } from "../../core/tree/ensemble-config.ts";
 import { CoordError } from "../../coord-error.ts";
@@ -92,7 +92,7 @@ function specOf(id: number, server: MemberServer): ServerSpec {
 
 function listenErrorOf(thrown: unknown): CoordError {
   const error = coordErrorOf(thrown);
-  if (!/ENOTFOUND|EAI_AGAIN/.test(error.message)) return error;
+  if (!isUnresolvedName(thrown)) return error;
   const remedy =
     "if the name of this server resolves only later, set listenHost, or quorumListenOnAllIPs=true in zoo.cfg";
   return new CoordError(error.code, `${error.plainMessage}; ${remedy}`, { cause: thrown });

@@ -1,15 +1,10 @@
-import type { RuntimeError } from "@tutti/runtime";
+import { detailOf } from "@tutti/stdx";
 import { isRuntimeError } from "../dataset-error.ts";
 
 /** Attempts that may miss the same outputs. */
 const attemptsMax = 4;
 /** Each attempt finds only one of the outputs that were lost together, and may keep outputs under new keys. */
 const keysMax = 1000;
-
-/** Returns the key that an error `kept-lost` names. Executors of any release send only a code and a message. */
-export function lostKeyOf({ message }: RuntimeError): string | undefined {
-  return /persisted as (\S+)/.exec(message)?.[1];
-}
 
 /**
  * Runs work again if outputs that an earlier job kept were lost with a worker. The work must then compute them again.
@@ -24,7 +19,7 @@ export async function retryLostOutputs<T>(work: () => Promise<T>, mayRepeat: () 
         .filter(isRuntimeError)
         .find(({ code }) => code === "kept-lost");
       if (loss === undefined || !mayRepeat()) throw thrown;
-      const key = lostKeyOf(loss);
+      const key = detailOf(loss, "kept-lost")?.key;
       const count = (lossCounts.get(key) ?? 0) + 1;
       lossCounts.set(key, count);
       if (count === attemptsMax || lossCounts.size > keysMax) throw thrown;

@@ -1,7 +1,8 @@
-import { messageOf } from "@tutti/stdx";
+import { detailOf, messageOf, withDetails, type ErrorDetail } from "@tutti/stdx";
 import { DatasetError, type DatasetErrorCode } from "../../base/dataset-error.ts";
+import { errorOfGuard, parseGuard, type Guard } from "../../base/guard-text.ts";
 import { badValueError, badFileError } from "../scan/read-error.ts";
-import { causeWithoutSecrets } from "../../base/hide-secrets.ts";
+import { causeWithoutSecrets, hideSecrets } from "../../base/hide-secrets.ts";
 import { frameTooDeep, isStackOverflow } from "../../base/too-deep.ts";
 
 /**
@@ -14,17 +15,39 @@ export function fromEngine(thrown: unknown): DatasetError {
   const message = messageOf(thrown);
   if (/Max expression depth limit of \d+ exceeded/.test(message)) return frameTooDeep(thrown);
   const cause = causeWithoutSecrets(thrown);
-  // The text of a guard ends at `:tutti` if the engine quotes it within a message of its own.
-  const guarded = /tutti:([a-z-]+):([\s\S]*?)(?::tutti'|$)/.exec(message);
-  if (guarded !== null) {
-    const bad = badValueError(guarded[2] ?? "", cause);
-    if (bad !== undefined) return bad;
-    return new DatasetError(guarded[1] as DatasetErrorCode, firstLines(guarded[2] ?? ""), { cause });
-  }
+  const guard = guardIn(message);
+  if (guard !== undefined)
+    return (
+      badValueError(guard.message, cause) ?? errorOfGuard({ ...guard, message: firstLines(guard.message) }, { cause })
+    );
   const malformed = badFileError(message, cause);
   if (malformed !== undefined) return malformed;
   const [, code = "query-failed", text] = rules.find(([pattern]) => pattern.test(message)) ?? [];
-  return new DatasetError(code, text ?? firstLines(message), { cause });
+  return withDetails(new DatasetError(code, text ?? firstLines(message), { cause }), ...detailsIn(message));
+}
+
+/** Returns the engine's own words for an error, also for one of a task. Empty: the engine has not worded it. */
+export function engineTextOf(thrown: unknown): string {
+  return detailOf(fromEngine(thrown), "engine")?.text ?? "";
+}
+
+/**
+ * A guard follows the name of the engine's error. If it fails by a cast, the engine quotes it, and it ends with
+ * `:tutti`. Elsewhere, such a text is a value of the user.
+ */
+function guardIn(message: string): Guard | undefined {
+  const found = /^(?:[A-Za-z ]*Error: )+(tutti:[^]*)|'(tutti:[^']*):tutti'/m.exec(message);
+  return parseGuard(found?.[1] ?? found?.[2] ?? "");
+}
+
+/** Masters store errors, and the engine may quote a whole value. */
+const textLengthMax = 2000;
+
+function detailsIn(message: string): readonly ErrorDetail[] {
+  const text = hideSecrets(firstLines(message));
+  const path = /^IO Error: [^"]*"(.*)": File name too long$/s.exec(text)?.[1];
+  const engine = { kind: "engine", text: text.slice(0, textLengthMax) } as const;
+  return path === undefined ? [engine] : [engine, { kind: "long-name", path }];
 }
 
 /** The engine's wording, our code, and our own message if the engine's would mislead. */

@@ -1,6 +1,8 @@
 import { DuckDBScalarFunction } from "@duckdb/node-api";
 import { runCallback } from "@tutti/runtime/internal";
+import { detailsOf } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
+import { guardText } from "../../base/guard-text.ts";
 import { callJsFunction } from "../../frame/computed/call-js-function.ts";
 import type { JsFunction } from "../../frame/session/js-functions.ts";
 import type { JsSignature } from "../../plan/functions/user-functions.ts";
@@ -46,7 +48,7 @@ export function scalarFunction(
   });
 }
 
-/** The engine passes on only the message of an error, so that it carries the code. */
-function engineError({ code, plainMessage }: DatasetError): Error {
-  return new Error(`tutti:${code}:${plainMessage}`);
+/** The engine passes on only the message of an error, so that it carries the code and the details. */
+function engineError(error: DatasetError): Error {
+  return new Error(guardText(error.code, error.plainMessage, detailsOf(error)));
 }

@@ -1,3 +1,6 @@
+import { guardText } from "../../base/guard-text.ts";
+import { failedFunction, sqlError } from "../../plan/functions/sql-type.ts";
+
 /** SQL macros for functions of Spark that the engine lacks. Their names begin with `tutti_`. */
 export const macros: readonly string[] = [
   // Milliseconds since 1970, or 0 for none.
@@ -106,8 +109,8 @@ export const macros: readonly string[] = [
      when len(list_filter(l, lambda e: e is null)) > 0 then null else true end`,
   // The start counts from 1, or from -1 backwards.
   `create macro tutti_slice(l, start, n) as case
-     when start = 0 then error('tutti:invalid-value:slice: start must be positive (from the start) or negative (from the end), got 0')
-     when n < 0 then error('tutti:invalid-value:slice: length must be non-negative, got ' || n)
+     when start = 0 then ${sqlError("invalid-value", "slice: start must be positive (from the start) or negative (from the end), got 0", failedFunction("slice"))}
+     when n < 0 then error('${guardText("invalid-value", "slice: length must be non-negative, got ", [failedFunction("slice")])}' || n)
      when n = 0 or start > len(l) or len(l) + start < 0 then list_slice(l, 1, 0)
      when start > 0 then list_slice(l, start, start + n - 1)
      else list_slice(l, len(l) + start + 1, len(l) + start + n) end`,

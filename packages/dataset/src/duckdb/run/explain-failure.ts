@@ -1,4 +1,5 @@
 // The engine's errors about values name neither a column nor an expression of the program.
+import { detailOf } from "@tutti/stdx";
 import { DatasetError, type DatasetErrorCode } from "../../base/dataset-error.ts";
 import { cutText } from "../../base/shorten.ts";
 import { isExact, isMoment } from "../../plan/data-type.ts";
@@ -7,10 +8,11 @@ import { mayFail } from "../../plan/failures.ts";
 import type { Resolved, ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { childrenOf } from "../../plan/walk-expression.ts";
 import { expressionsOf, foldPlan } from "../../plan/walk-plan.ts";
+import { engineTextOf } from "../connection/engine-error.ts";
 
 interface Failure {
-  /** True if an expression itself may fail with this code and message. */
-  readonly isSuspect: (one: Resolved, message: string) => boolean;
+  /** True if an expression itself may fail with this error. */
+  readonly isSuspect: (one: Resolved, error: DatasetError) => boolean;
   readonly remedy: string;
 }
 
@@ -20,8 +22,6 @@ const isStrictCast = (one: Resolved): boolean =>
   !one.isTry &&
   one.type.kind !== "string" &&
   (one.input.type.kind === "string" || mayFail({ ...one, input: { ...one.input, kind: "lambdaVariable", name: "" } }));
-const isNamed = (one: Resolved, message: string): boolean =>
-  one.kind === "call" && message.split(/\W+/).includes(one.name) && !/^(?:and|or|not|in|array|map|get)$/.test(one.name);
 
 const failures: Partial<Record<DatasetErrorCode, Failure>> = {
   "invalid-cast": {
@@ -39,8 +39,8 @@ const failures: Partial<Record<DatasetErrorCode, Failure>> = {
     remedy: "cast to a wider type, or get NULL with tryCast or a function such as tryAdd",
   },
   "invalid-value": {
-    isSuspect: (one, message) =>
-      isNamed(one, message) || (/index/i.test(message) && isCall(one, /element|get_item|elt/)),
+    isSuspect: (one, error) =>
+      one.kind === "call" && detailOf(error, "failed-function")?.names.includes(one.name) === true,
     remedy: "filter such rows, or use the function's try… form if it has one",
   },
 };
@@ -54,9 +54,8 @@ const textMax = 100;
 export function explainFailure(error: unknown, plan: ResolvedPlan): unknown {
   const failure = error instanceof DatasetError ? failures[error.code] : undefined;
   if (failure === undefined || !(error instanceof DatasetError)) return error;
-  const message = error.plainMessage.replace(/^stage \d+ \(.*?\), partition \d+: /, "");
   // An error of a reader has its place and its remedy.
-  if (/[,\n ]column "/.test(message)) return error;
+  if (detailOf(error, "placed") !== undefined) return error;
   const suspects = new Set<string>();
   const seen = new Set<Resolved>();
   let hasText = false;
@@ -65,7 +64,7 @@ export function explainFailure(error: unknown, plan: ResolvedPlan): unknown {
     if (seen.has(one)) return;
     seen.add(one);
     childrenOf(one).forEach(visit);
-    if (!failure.isSuspect(one, message)) return;
+    if (!failure.isSuspect(one, error)) return;
     suspects.add(cutText(resolvedText(one), textMax));
     if (error.code === "invalid-cast") name ??= quotedNameIn(one);
   };
@@ -74,18 +73,15 @@ export function explainFailure(error: unknown, plan: ResolvedPlan): unknown {
     expressionsOf(node).forEach(visit);
   });
   // A cast in the engine's SQL is no expression of the plan.
-  if (suspects.size === 0 && !(hasText && message.startsWith("Conversion Error"))) return error;
+  if (suspects.size === 0 && !(hasText && engineTextOf(error).startsWith("Conversion Error"))) return error;
   const more = suspects.size > suspectsMax ? [`${suspects.size - suspectsMax} more`] : [];
   const places = [...[...suspects].slice(0, suspectsMax), ...more, ...(hasText ? ["the SQL text"] : [])];
-  const place = message.startsWith('column "') ? "" : `in ${places.join(" or ")}; `;
-  const isOfName = name !== undefined && message.includes(name);
+  // An error about a value quotes it.
+  const isOfName = name !== undefined && error.plainMessage.includes(name);
   const usual =
     suspects.size > 0 ? failure.remedy : "filter such values, or get NULL for them with TRY_CAST or tryCast";
   const remedy = isOfName ? `"${name}" is a string here; for a column, write col("${name}")` : usual;
-  return new DatasetError(error.code, `${error.plainMessage}\n${place}${remedy}`, {
-    cause: error.cause,
-    maybeApplied: error.maybeApplied,
-  });
+  return new DatasetError(error.code, `${error.plainMessage}\nin ${places.join(" or ")}; ${remedy}`, error);
 }
 
 /** Returns the string that an expression converts, if it is a literal that looks like a name. */

@@ -1,9 +1,7 @@
 // The reasons for another attempt of a query. None of them changes its meaning.
-import { messageOf } from "@tutti/stdx";
+import { detailOf, messageOf } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { fromEngine } from "../connection/engine-error.ts";
-import { mayBeNoData } from "../scan/csv/late-rows.ts";
-import { notFinite } from "../write/file-form.ts";
 import type { Attempt, Guess } from "./attempt.ts";
 import type { QueryInputs } from "./query-inputs.ts";
 
@@ -36,6 +34,11 @@ function without(name: Guess, isRefuted: (thrown: unknown) => boolean): Retry {
   return { name, limit: 1, next };
 }
 
+/** The same for a guess that the SQL checks itself. */
+function withoutGuarded(name: "dataRows" | "finiteDoubles"): Retry {
+  return without(name, (thrown) => detailOf(fromEngine(thrown), "wrong-guess")?.guess === name);
+}
+
 function engineMessageOf(thrown: unknown): string {
   return messageOf(thrown instanceof DatasetError ? thrown.cause : thrown);
 }
@@ -62,9 +65,9 @@ export const retries: readonly Retry[] = [
   // Decimals of up to 18 digits give results that fit into 64 bits.
   without("narrowDecimals", (thrown) => tooNarrow.test(engineMessageOf(thrown))),
   // The doubles of a write of JSON need no quotes, as NaN does.
-  without("finiteDoubles", (thrown) => engineMessageOf(thrown).includes(notFinite)),
+  withoutGuarded("finiteDoubles"),
   // A column of CSV that the sample always fills shows that no later row is empty or a header.
-  without("dataRows", (thrown) => messageOf(thrown).includes(mayBeNoData)),
+  withoutGuarded("dataRows"),
   // The query succeeds on inflated copies of gzip files. Errors must name the real files, and copies may fill the disk.
   without("inflatedCopies", () => true),
   // The statistics are right. Otherwise a rewritten plan may keep many values that cannot spill.

@@ -5,7 +5,7 @@ import { badRowError, badRowOf, badValueOf, readError, withPlace } from "./read-
 import type { FoundScan } from "./scan-format.ts";
 import { sqlText } from "../../plan/functions/sql-type.ts";
 import { hideSecrets } from "../../base/hide-secrets.ts";
-import { fromEngine } from "../connection/engine-error.ts";
+import { engineTextOf, fromEngine } from "../connection/engine-error.ts";
 
 interface LocateOptions {
   readonly scans: readonly ScanNode[];
@@ -45,8 +45,7 @@ export async function locateError(error: unknown, options: LocateOptions): Promi
 }
 
 /**
- * The engine's words for damage, which often name no file. Errors of expressions and of their analysis have others. A
- * task puts its name first.
+ * The engine's words for damage, which often name no file. Errors of expressions and of their analysis have others.
  */
 const damage =
   /(?:^|: )(?:(?:Invalid|IO|INTERNAL|Not implemented|Serialization) )?Error|(?:^|: )Invalid Input Error.*(?:parquet|utf|encod|decompress|page|file)/i;
@@ -59,7 +58,8 @@ async function damagedFile(
   error: DatasetError,
   { scans, find, connection }: LocateOptions,
 ): Promise<DatasetError | undefined> {
-  const message = error.plainMessage;
+  const message = engineTextOf(error);
+  if (message === "") return undefined;
   if (error.code !== "unreadable" && !(error.code === "query-failed" && damage.test(message))) return undefined;
   const firstLine = (text: string): string => text.split("\n", 1).join().replaceAll(/\d+/g, "");
   for (const scan of scans.filter(({ format, source }) => format === "parquet" && source === undefined)) {
@@ -70,8 +70,8 @@ async function damagedFile(
         .rows(`SELECT max(hash(COLUMNS(*))) FROM ${relationOf?.([file])}`)
         .then(() => undefined, fromEngine);
       connection.throwIfEnded();
-      if (own === undefined || !firstLine(message).endsWith(firstLine(own.plainMessage))) continue;
-      const what = `the Parquet file is damaged, or uses an unsupported feature: ${message}`;
+      if (own === undefined || firstLine(message) !== firstLine(engineTextOf(own))) continue;
+      const what = `the Parquet file is damaged, or uses an unsupported feature: ${error.plainMessage}`;
       return readError("unreadable", { place: file, what, advice: "write or copy it again", cause: error.cause });
     }
   }

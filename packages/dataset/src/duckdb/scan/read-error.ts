@@ -1,4 +1,6 @@
+import { withDetails } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
+import { hideSecrets } from "../../base/hide-secrets.ts";
 import { cutText } from "../../base/shorten.ts";
 import { stringType } from "../../plan/data-type.ts";
 import { sqlText } from "../../plan/functions/sql-type.ts";
@@ -81,12 +83,13 @@ function errorOf(
     numbers.test(type) && /^\s*[+-]?\d+\s*$/.test(value) && (guess === undefined || /^\s*-?[1-9]/.test(value));
   const shown = JSON.stringify(cutText(value, 100));
   const what = isTooLarge ? `the number ${shown} is out of range for ${type}` : `cannot parse ${shown} as ${type}`;
-  return readError(isTooLarge ? "overflow" : "invalid-cast", {
+  const error = readError(isTooLarge ? "overflow" : "invalid-cast", {
     place: `${placeText(place, paths)}, column ${JSON.stringify(column)}`,
     what,
     advice,
     cause,
   });
+  return withDetails(error, { kind: "bad-value", column, what: hideSecrets(what) });
 }
 
 /** Returns the advice that needs no sample of the file. */
@@ -114,7 +117,8 @@ interface ReadFault {
 
 /** An error of a read has three lines: the place, the value, and what to do. */
 export function readError(code: DatasetError["code"], { place, what, advice, cause }: ReadFault): DatasetError {
-  return new DatasetError(code, `${place}\n${what}\n${advice}`, cause === undefined ? {} : { cause });
+  const error = new DatasetError(code, `${place}\n${what}\n${advice}`, cause === undefined ? {} : { cause });
+  return withDetails(error, { kind: "placed" });
 }
 
 /** For traits that a query meets after its first rows. The next query expects them. */

@@ -158,7 +158,7 @@ export interface FoundFormat {
   readonly isRecord?: string;
   /**
    * Returns conditions on the relation that skip or reject rows which contradict the sample. `guess` asks whether they
-   * may fail with `mayBeNoData`, instead of reading more than the `used` columns. undefined: there are no such rows.
+   * may fail with a `wrong-guess`, instead of reading more than the `used` columns. undefined: there are no such rows.
    */
   readonly conditionsFor?: ((used: readonly FoundColumn[], guess?: () => boolean) => readonly string[]) | undefined;
   /** The rows as `dropMalformed` sees them, before it drops any. undefined: they are the same in every mode. */

@@ -156,10 +156,9 @@ async function notParquet(files: readonly ScanFile[], thrown: unknown): Promise<
 
 function unreadable(scan: ScanNode, thrown: unknown): DatasetError {
   if (thrown instanceof DatasetError) return thrown;
-  const { code, plainMessage } = fromEngine(thrown);
-  return new DatasetError(code === "query-failed" ? "unreadable" : code, `${scan.paths.join(", ")}: ${plainMessage}`, {
-    cause: thrown,
-  });
+  const error = fromEngine(thrown);
+  const code = error.code === "query-failed" ? "unreadable" : error.code;
+  return new DatasetError(code, `${scan.paths.join(", ")}: ${error.plainMessage}`, error);
 }
 
 type FoundColumns = Pick<FoundScan, "columns" | "isRecord" | "layout" | "conditionsFor"> & { readonly bytes?: number };

@@ -61,7 +61,7 @@ function castValue(
   const cast = compileCast(sql, { from, to, isTry });
   if (isNumeric(from) && to.kind === "timestamp") {
     const what = `column ${JSON.stringify(column)} of ${scan.paths.join(", ")} is declared as a timestamp, so its numbers must be seconds since 1970; declare it as long, and convert it with timestampMillis or timestampMicros. The value`;
-    return `CASE WHEN abs(${sql}::DOUBLE) > ${storedSecondsMax} THEN ${isTry ? "NULL" : sqlErrorAbout("invalid-cast", what, sql)} ELSE ${cast} END`;
+    return `CASE WHEN abs(${sql}::DOUBLE) > ${storedSecondsMax} THEN ${isTry ? "NULL" : sqlErrorAbout("invalid-cast", what, sql, { kind: "placed" })} ELSE ${cast} END`;
   }
   if (!hasFraction(from) || !isIntegral(to)) return cast;
   // A declared whole number does not cut the fraction of a stored one.

@@ -1,5 +1,4 @@
-import { warnOnce } from "@tutti/stdx";
-import { hideSecrets } from "../../base/hide-secrets.ts";
+import { warnAt } from "../../base/warnings/warn-at.ts";
 import { plainName } from "../../files/location.ts";
 
 const namesMax = 10;
@@ -13,5 +12,6 @@ export function unreadText(names: readonly string[], reason: string): string {
 
 /** Does nothing if there are no names. */
 export function warnOfUnread(file: string, names: readonly string[], reason: string): void {
-  if (names.length > 0) warnOnce("TUTTI_DROPPED_DATA", `${hideSecrets(plainName(file))}: ${unreadText(names, reason)}`);
+  if (names.length > 0)
+    warnAt("TUTTI_DROPPED_DATA", plainName(file), unreadText(names, reason), { kind: "of-inference" });
 }

@@ -6,7 +6,7 @@ import { encodeJsonColumn } from "../../plan/codecs/json-codec.ts";
 import { encodeText } from "../../plan/codecs/text-codec.ts";
 import { plainFormat } from "../../plan/codecs/text-format.ts";
 import { spelledNumberType, timestampType, type DataType, type Field, type Schema } from "../../plan/data-type.ts";
-import { sqlName, sqlText, sqlType } from "../../plan/functions/sql-type.ts";
+import { sqlError, sqlName, sqlText, sqlType } from "../../plan/functions/sql-type.ts";
 import { isPeerFormat, type FileFormat, type PeerFormat } from "../../plan/plan-node.ts";
 import { parquetType } from "../sql/exchange-columns.ts";
 import { hasOwnQuotes, quotedCell } from "./csv-quotes.ts";
@@ -57,7 +57,7 @@ export interface RowEncoding {
   readonly options: Parameters<RowFormat["write"]>[1];
 }
 
-export const notFinite = "tutti: a double is not finite";
+const notFinite = sqlError("invalid-value", "a double is not finite", { kind: "wrong-guess", guess: "finiteDoubles" });
 
 export const sliceColumn = "tutti_part";
 
@@ -136,7 +136,7 @@ function finiteColumnsOf(schema: Schema, columns: readonly string[]): string | u
   const quick = schema.map(({ name, type }, index) => {
     const sql = `CAST(c${index} AS DOUBLE)`;
     if (type.kind !== "double") return columns[index];
-    return `CASE WHEN isfinite(${sql}) THEN ${sql} WHEN ${sql} IS NOT NULL THEN error('${notFinite}') END AS ${sqlName(name)}`;
+    return `CASE WHEN isfinite(${sql}) THEN ${sql} WHEN ${sql} IS NOT NULL THEN ${notFinite} END AS ${sqlName(name)}`;
   });
   return quick.join(", ");
 }

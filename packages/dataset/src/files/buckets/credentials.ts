@@ -1,4 +1,4 @@
-import { linkSignals } from "@tutti/stdx";
+import { linkSignals, withDetails } from "@tutti/stdx";
 import { throwIfAborted, untilAborted } from "../../base/aborted.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 
@@ -74,7 +74,8 @@ export async function askLibrary<Credentials>(
   ask: (library: never) => Promise<Credentials>,
 ): Promise<Credentials> {
   const library: unknown = await import(name).catch((cause: unknown) => {
-    throw new DatasetError("unreadable", `no ${service} credentials found; ${ifMissing}`, { cause });
+    const error = new DatasetError("unreadable", `no ${service} credentials found; ${ifMissing}`, { cause });
+    throw withDetails(error, { kind: "denied", by: "login" });
   });
   const late = Promise.withResolvers<never>();
   const timer = setTimeout(() => late.reject(new Error(`no response for ${loginMsMax} ms`)), loginMsMax);

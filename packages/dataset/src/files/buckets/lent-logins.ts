@@ -1,6 +1,6 @@
 // A catalog can lend the credentials for the files of a table. They serve only reads of the listed objects, while a
 // query needs them.
-import { messageOf } from "@tutti/stdx";
+import { detailOf } from "@tutti/stdx";
 import { untilAborted } from "../../base/aborted.ts";
 import type { HttpStream } from "../http/http-client.ts";
 import { changesStore, type StoreRequest } from "./store-request.ts";
@@ -105,12 +105,10 @@ export function isRejection(status: number): boolean {
   return status === 400 || status === 401 || status === 403;
 }
 
-export const rejectedLoan = "the store has rejected the credentials that the catalog has lent";
-
 /**
- * Recognizes the error by its words, because only those survive the engine and a task.
+ * True if a store has rejected the credentials that a catalog has lent, also in a task.
  * @internal
  */
 export function isRejectedLoan(thrown: unknown): boolean {
-  return messageOf(thrown).includes(rejectedLoan);
+  return detailOf(thrown, "denied")?.by === "loan";
 }

@@ -1,5 +1,6 @@
+import { ownDetailsOf, withDetails } from "@tutti/stdx";
 import { DatasetError, type DatasetErrorCode } from "../../base/dataset-error.ts";
-import { isRejection, loanFor, rejectedLoan } from "./lent-logins.ts";
+import { isRejection, loanFor } from "./lent-logins.ts";
 
 interface Rejection {
   readonly status: number;
@@ -14,23 +15,24 @@ interface Rejection {
 export function storeFailure(url: string, { status, reasons, isWrite, remedy }: Rejection): DatasetError {
   // The store's message may quote the request.
   if (!isWrite && isRejection(status) && loanFor(url) !== undefined)
-    return new DeniedError(
+    return denied(
       "unreadable",
-      `${url}: ${rejectedLoan}, with ${status}; check the table's rights and storage in the catalog`,
+      `${url}: the store has rejected the credentials that the catalog has lent, with ${status}; check the table's rights and storage in the catalog`,
+      "loan",
     );
   let code: DatasetErrorCode = isWrite ? "write-failed" : "unreadable";
   if (status === 404) code = "not-found";
   if (status === 412) code = "output-exists";
   const what = `${url}: the store responded with ${status} ${reasons.filter(Boolean).join(": ")}`.trimEnd();
   if (status !== 401 && status !== 403) return new DatasetError(code, what);
-  return new DeniedError(code, remedy === undefined ? what : `${what.replace(/\.$/, "")}; ${remedy}`);
+  return denied(code, remedy === undefined ? what : `${what.replace(/\.$/, "")}; ${remedy}`, "bucket");
 }
 
-class DeniedError extends DatasetError {
-  static override readonly name: string = DatasetError.name;
+function denied(code: DatasetErrorCode, message: string, by: "bucket" | "loan"): DatasetError {
+  return withDetails(new DatasetError(code, message), { kind: "denied", by });
 }
 
-/** True for the error of a request that the store has denied. */
+/** True for the error of a request that a bucket has denied. A cause does not count: earlier requests may have had effects. */
 export function isDenied(thrown: unknown): boolean {
-  return thrown instanceof DeniedError;
+  return ownDetailsOf(thrown).some((one) => one.kind === "denied" && (one.by === "bucket" || one.by === "loan"));
 }

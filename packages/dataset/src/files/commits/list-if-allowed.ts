@@ -1,3 +1,4 @@
+import { detailOf } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { FileAccess, FileEntry } from "../file-access.ts";
 
@@ -7,12 +8,9 @@ import type { FileAccess, FileEntry } from "../file-access.ts";
  */
 export async function listIfAllowed(files: Pick<FileAccess, "list">, directory: string): Promise<readonly FileEntry[]> {
   return await files.list(directory).catch((thrown: unknown) => {
-    // Rights may be limited to the file or the partition that the caller named. Windows and macOS report that as EPERM.
-    if (
-      thrown instanceof DatasetError &&
-      (thrown.code === "not-found" || /denied|no .* credentials found|\b(40[13]|EPERM)\b/i.test(thrown.message))
-    )
-      return [];
+    // Rights may be limited to the file or the partition that the caller named.
+    const isMissing = thrown instanceof DatasetError && thrown.code === "not-found";
+    if (isMissing || detailOf(thrown, "denied") !== undefined) return [];
     throw thrown;
   });
 }

@@ -1,4 +1,5 @@
 import { readFile } from "node:fs/promises";
+import { withDetails } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { askService } from "../http/ask-service.ts";
 import { bodyOf, openHttp, type HttpCall } from "../http/http-client.ts";
@@ -55,10 +56,11 @@ export async function assumeRole(
   const text = String(await bodyOf(answer.body));
   if (answer.status !== 200) {
     const reason = [textIn(text, "Code"), textIn(text, "Message")].filter(Boolean).join(": ");
-    throw new DatasetError(
+    const error = new DatasetError(
       "unreadable",
       `the request for ${what} was rejected: ${endpoint} responded with ${answer.status} ${reason}`.trimEnd(),
     );
+    throw answer.status === 401 || answer.status === 403 ? withDetails(error, { kind: "denied", by: "login" }) : error;
   }
   return {
     accessKeyId: textIn(text, "AccessKeyId"),

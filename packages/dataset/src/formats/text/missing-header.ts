@@ -25,7 +25,9 @@ export function checkHeader(scan: Pick<ScanNode, "options">, place: string, colu
     values.every(isYear) && !suspects.every((column) => column.values.length > 0 && column.values.every(isYear));
   if (values[0] !== names[0] && (areYears || (isAscending && values.length > 1))) return;
   const what = `the first row may be no header, because ${JSON.stringify(values[0])} looks like a value`;
-  rejectTable(scan, place, `${what}; pass header: false to keep it as a row, or header: true`);
+  rejectTable(scan, place, `${what}; pass header: false to keep it as a row, or header: true`, {
+    kind: "of-inference",
+  });
 }
 
 /** True if all names are numbers, and some are fractions. Sorted ones may name quantiles or wavelengths. */

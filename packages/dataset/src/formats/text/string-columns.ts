@@ -1,5 +1,5 @@
 // The rule for columns that inference leaves as strings, although most of their values are numbers or dates.
-import { raiseWarning } from "@tutti/stdx";
+import { raiseWarning, type ErrorDetail } from "@tutti/stdx";
 import { hideSecrets } from "../../base/hide-secrets.ts";
 import type { TextFormat } from "../../plan/codecs/text-format.ts";
 import { typedColumn, type ScanNode } from "../../plan/plan-node.ts";
@@ -116,12 +116,13 @@ const unitsRemedy = "if it is part of the header, count it with the option heade
 
 /** Raises the warnings of one scan. */
 export function raiseStringWarnings(all: readonly StringWarning[]): void {
-  const warn = (what: string): void =>
-    raiseWarning({ code: "TUTTI_GUESSED_DATA", message: hideSecrets(what), repeats: true });
+  const warn = (what: string, details: readonly ErrorDetail[] = []): void =>
+    raiseWarning({ code: "TUTTI_GUESSED_DATA", message: hideSecrets(what), repeats: true, details });
   const shared = all.find(({ isShared }) => isShared === true);
   const warnings = all.filter((one) => one.isShared !== true || one === shared);
-  for (const one of warnings.slice(0, warningsMax))
-    warn(`${one.place}, column ${JSON.stringify(one.name)}: ${one.what}`);
+  for (const { place, column, name, what } of warnings.slice(0, warningsMax))
+    // Only the inference sees mixed values inside the structs of JSON.
+    warn(`${place}, column ${JSON.stringify(name)}: ${what}`, name === column ? [] : [{ kind: "of-inference" }]);
   const more = warnings.slice(warningsMax);
   const names = more.map(({ name }) => JSON.stringify(name)).join(", ");
   if (more[0] !== undefined) warn(`${more[0].place}, more columns of numbers or dates are read as strings: ${names}`);

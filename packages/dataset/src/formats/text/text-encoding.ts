@@ -1,4 +1,5 @@
 import { isUtf8 } from "node:buffer";
+import { withDetails } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { plainName } from "../../files/location.ts";
 import { shorten } from "../../base/shorten.ts";
@@ -31,9 +32,10 @@ export function encodingOfFile(path: string, head: Uint8Array, named: string | u
   if (found.encoding === "utf-32le") throw unreadable("the encoding UTF-32 is not supported\nsave the file as UTF-8");
   if (named !== undefined || found.markBytes > 0 || !head.subarray(0, 2).includes(0)) return found;
   const wide = head[0] === 0 ? "utf-16be" : "utf-16le";
-  throw unreadable(
+  const error = unreadable(
     `a zero byte at the start is taken for invalid UTF-8\npass the option encoding: "${wide}", or "utf-8" to keep the byte`,
   );
+  throw withDetails(error, { kind: "invalid-encoding" });
 }
 
 /** Returns the error for bytes that their encoding lacks. `start`: the first bytes of the file, to find the line. */
@@ -42,7 +44,8 @@ export function invalidBytes(path: string, encoding: string, start?: Buffer): Da
   const line = (lines?.findIndex((one) => !isUtf8(Buffer.from(one, "latin1"))) ?? -1) + 1;
   const place = line === 0 ? plainName(path) : `${plainName(path)}, line ${line}`;
   const advice = 'name the encoding of the file; for Western Europe, pass the option encoding: "windows-1252"';
-  return new DatasetError("unreadable", `${place}\ninvalid ${encoding.replace("utf", "UTF")}\n${advice}`);
+  const error = new DatasetError("unreadable", `${place}\ninvalid ${encoding.replace("utf", "UTF")}\n${advice}`);
+  return withDetails(error, { kind: "invalid-encoding" });
 }
 
 /** Names that Java, Python and Spark use, and that the standard of WHATWG lacks. */

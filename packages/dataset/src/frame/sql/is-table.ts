@@ -1,3 +1,4 @@
+import { detailOf } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { QueryScope } from "../../base/queries/query-scope.ts";
 import type { Name } from "../../plan/parse/commands/command-tree.ts";
@@ -19,7 +20,7 @@ export async function isTable(session: FrameSession, name: Name, { names, scope 
     return true;
   } catch (thrown) {
     if (!(thrown instanceof DatasetError)) throw thrown;
-    const hasNoLog = deltaPathOf(name) !== undefined && /not a Delta table|PATH_/.test(thrown.message);
+    const hasNoLog = deltaPathOf(name) !== undefined && detailOf(thrown, "no-table") !== undefined;
     if (thrown.code === "unknown-table" || hasNoLog) return false;
     throw thrown;
   }

@@ -1,5 +1,5 @@
 import { inspect } from "node:util";
-import { messageOf, withoutCode } from "@tutti/stdx";
+import { detailsOf, messageOf, withDetails, withoutCode } from "@tutti/stdx";
 import { throwIfAborted } from "../../base/aborted.ts";
 import { DatasetError, hasFlag } from "../../base/dataset-error.ts";
 import type { Secrets } from "./task-code.ts";
@@ -34,6 +34,10 @@ export function storeError(thrown: unknown, { name, secrets = {} }: NamedStore):
   const message = messageOf(thrown);
   const hidden = shown.reduce((rest, secret) => rest.replaceAll(secret, "…"), message);
   const flags = { maybeApplied: hasFlag(thrown, "maybeApplied"), isConflict: hasFlag(thrown, "isConflict") };
-  if (thrown instanceof DatasetError) return new DatasetError(thrown.code, withoutCode(hidden), flags);
+  if (thrown instanceof DatasetError) {
+    const hasSecret = (value: unknown): boolean => shown.some((secret) => String(value).includes(secret));
+    const details = detailsOf(thrown).filter((detail) => !Object.values(detail).some(hasSecret));
+    return withDetails(new DatasetError(thrown.code, withoutCode(hidden), flags), ...details);
+  }
   return new DatasetError("task-failed", `${name}: ${hidden}`, shown.length === 0 ? { cause: thrown } : flags);
 }

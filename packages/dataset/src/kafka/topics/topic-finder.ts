@@ -1,3 +1,4 @@
+import { withDetails } from "@tutti/stdx";
 import type { Compression, PortableTopic, PortableTopics, RecordCodec } from "@tutti/topics";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { EmbeddedTopic, EmbeddedTopics } from "./embedded-topics.ts";
@@ -10,7 +11,9 @@ export type BytesTopic = PortableTopic<Uint8Array, Uint8Array> | EmbeddedTopic;
 export async function describeTopic(
   topics: GivenTopics,
   name: string,
-): Promise<{ readonly name: string; readonly id?: string } | undefined> {
+): Promise<
+  { readonly name: string; readonly id?: string; readonly settings?: Readonly<Record<string, string>> } | undefined
+> {
   const found = "fetchTopics" in topics ? await topics.fetchTopics([name]) : topics.listTopics();
   return found.find((one) => one.name === name);
 }
@@ -34,7 +37,10 @@ export function topicFinder(
     if (known !== undefined) return known;
     // Opening a topic would create it.
     if ((await describeTopic(topics, name)) === undefined)
-      throw new DatasetError("not-found", `${describe(name)}topic ${name} does not exist`);
+      throw withDetails(new DatasetError("not-found", `${describe(name)}topic ${name} does not exist`), {
+        kind: "no-topic",
+        topic: name,
+      });
     const form = { ...codecs, compression };
     const topic = await topics.openTopic(name, form);
     opened.set(name, topic);

@@ -1,7 +1,8 @@
+import { detailOf, messageOf, withDetails, withoutCode } from "@tutti/stdx";
 import type { NewRecord as TopicRecord, PortableTopic, PortableTopics, Transaction } from "@tutti/topics";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { NewRecord, RecordWriter } from "../topic-log.ts";
-import type { FindTopic, GivenTopics } from "./topic-finder.ts";
+import { describeTopic, type FindTopic, type GivenTopics } from "./topic-finder.ts";
 import { explain, explained, topicsCodeOf } from "./topics-errors.ts";
 import { watched } from "./watched.ts";
 
@@ -19,14 +20,26 @@ export async function openTopicsWriter(
   const producer = await watched("a producer", () =>
     explained(() => topics.openProducer(id, { timeoutMs: transactionMsMax }), "write-failed"),
   );
+  const rejectionOf = async (thrown: unknown, topic: string, records: readonly NewRecord[]): Promise<unknown> => {
+    const wrong = detailOf(thrown, "no-partition");
+    if (hasAddress && wrong !== undefined)
+      return withDetails(
+        new DatasetError("invalid-value", `${withoutCode(messageOf(thrown))}; fix or remove the column`),
+        wrong,
+      );
+    if (topicsCodeOf(thrown) !== "invalid-record" || records.every(({ key }) => (key ?? null) !== null)) return thrown;
+    // Kafka's protocol has one code for all invalid records. If the settings are unknown, the error names no row.
+    const { settings } = (await describeTopic(given, topic).catch(() => undefined)) ?? {};
+    const isCompacted = settings?.["cleanup.policy"]?.includes("compact") === true;
+    return isCompacted ? withDetails(thrown as Error, { kind: "no-key", topic }) : thrown;
+  };
   const add = async (transaction: Transaction, records: readonly NewRecord[]): Promise<void> => {
     const groups: [PortableTopic<Uint8Array, Uint8Array>, readonly NewRecord[]][] = [];
     for (const [name, own] of Map.groupBy(records, ({ topic }) => topic))
       groups.push([(await find(name)) as PortableTopic<Uint8Array, Uint8Array>, own]);
     const sends = groups.map(async ([topic, own]) => {
-      await transaction.sendAll(topic, own.map(topicRecord)).catch((thrown: unknown) => {
-        const [, rule] = /^\[unknown-topic\] (partition must .*)/.exec((thrown as Error).message) ?? [];
-        throw hasAddress && rule ? new DatasetError("invalid-value", `${rule}; fix or remove the column`) : thrown;
+      await transaction.sendAll(topic, own.map(topicRecord)).catch(async (thrown: unknown) => {
+        throw await rejectionOf(thrown, topic.name, own);
       });
     });
     // No send may be in flight when the transaction is aborted.

@@ -30,7 +30,7 @@ import {
   type SqlArgument,
 } from "./function-entry.ts";
 import { extremeOfList, sortedList } from "./nested-order.ts";
-import { sqlError, sqlText, sqlType } from "./sql-type.ts";
+import { failedFunction, sqlError, sqlText, sqlType } from "./sql-type.ts";
 import { joinedList, withStringElements } from "./string-functions.ts";
 import { call, cast, retyped, type Term } from "./term.ts";
 
@@ -51,7 +51,11 @@ const entries = ([arg]: readonly Resolved[]): DataType =>
     false,
   );
 
-const outside = sqlError("invalid-value", "array index out of bounds; use tryElementAt or get to return NULL instead");
+const outside = sqlError(
+  "invalid-value",
+  "array index out of bounds; use tryElementAt or get to return NULL instead",
+  failedFunction("element_at", "get_item"),
+);
 
 /** Returns the element of an array, counted from 1 or backwards from -1, or the value of a key of a map. */
 const elementAt =
@@ -61,6 +65,7 @@ const elementAt =
     const zero = sqlError(
       "invalid-value",
       "elementAt: the index must not be 0; the first element is 1, and the last is -1",
+      failedFunction("element_at", "try_element_at"),
     );
     const beyond = isTry ? "NULL" : `WHEN abs(${key?.sql}) > len(${holder?.sql}) THEN ${outside}`;
     return `CASE WHEN ${key?.sql} = 0 AND ${holder?.sql} IS NOT NULL THEN ${zero} ${isTry ? "" : beyond} ELSE list_extract(${holder?.sql}, ${key?.sql}) END`;
@@ -351,7 +356,11 @@ function sequence([start, end, step]: readonly SqlArgument[], type: DataType): s
       ? `CASE WHEN ${from} <= ${to} THEN to_days(1) ELSE to_days(-1) END`
       : `CASE WHEN ${from} <= ${to} THEN 1 ELSE -1 END`);
   // The engine gives nothing for a wrong step.
-  const refuse = sqlError("invalid-value", "sequence: step must not be 0, and its sign must lead from start to stop");
+  const refuse = sqlError(
+    "invalid-value",
+    "sequence: step must not be 0, and its sign must lead from start to stop",
+    failedFunction("sequence"),
+  );
   if (step !== undefined && !isOfTime)
     return `CASE WHEN ${from} = ${to} THEN [${from}]::${sqlType(type)} WHEN ${by} = 0 OR (${by} > 0) <> (${from} < ${to}) THEN ${refuse} ELSE generate_series(${from}, ${to}, ${by})::${sqlType(type)} END`;
   if (step === undefined) return `generate_series(${from}, ${to}, ${by})::${sqlType(type)}`;

@@ -122,8 +122,6 @@ function createMap(args: readonly SqlArgument[], type: DataType): string {
 }
 
 /** As on Spark, a constant message may begin with `tutti:CODE:` to choose the code of its error. */
-function errorSql(message: string): string {
-  return message.startsWith("'tutti:")
-    ? `error(${message})`
-    : `error('tutti:invalid-value:' || coalesce(${message}, 'null'))`;
+function errorSql(sql: string): string {
+  return sql.startsWith("'tutti:") ? `error(${sql})` : `error('tutti:invalid-value:' || coalesce(${sql}, 'null'))`;
 }

@@ -27,7 +27,7 @@ import {
 } from "./function-entry.ts";
 import { generatedFields } from "./generators.ts";
 import { sortedList } from "./nested-order.ts";
-import { sqlError } from "./sql-type.ts";
+import { failedFunction, sqlError } from "./sql-type.ts";
 import { cast, constant } from "./term.ts";
 import { withValues } from "./with-values.ts";
 
@@ -205,7 +205,11 @@ function arraySort([list, compare]: readonly SqlArgument[], type: DataType): str
   const masks = `flatten(list_transform(${stages}, lambda k: list_transform(range(k), lambda j: CASE j WHEN 0 THEN (1 << k) - 1 ELSE 1 << (k - j - 1) END)))`;
   const partner = `(xor(${at} - 1, ${mask}) + 1)`;
   const [early, late] = ["least", "greatest"].map((pick) => `${pick}(${own}, ${order}[${partner}])`);
-  const failure = sqlError("invalid-value", "the comparator of array_sort must not return NULL");
+  const failure = sqlError(
+    "invalid-value",
+    "the comparator of array_sort must not return NULL",
+    failedFunction("array_sort"),
+  );
   const isReversed = `coalesce(${compare.body?.([`${all}[${late}]`, `${all}[${early}]`])}, ${failure}) < 0`;
   const next = `CASE WHEN ${partner} > len(${order}) THEN ${own} WHEN (${isReversed}) = (${at} < ${partner}) THEN ${late} ELSE ${early} END`;
   const sorted = `list_reduce(${masks}, lambda ${order}, ${mask}: list_transform(${order}, lambda ${own}, ${at}: ${next}), range(1, len(${all}) + 1))`;

@@ -1,3 +1,5 @@
+import type { ErrorDetail } from "@tutti/stdx";
+import { guardText } from "../../base/guard-text.ts";
 import type { DataType } from "../data-type.ts";
 
 /** Returns DuckDB's name of a type. */
@@ -53,11 +55,21 @@ export function sqlText(value: string): string {
  * An expression that fails with one of our codes: the engine's error carries the text, and the code is taken out of it
  * again where the error leaves the engine.
  */
-export function sqlError(code: string, message: string): string {
-  return `error(${sqlText(`tutti:${code}:${message}`)})`;
+export function sqlError(code: string, message: string, ...details: readonly ErrorDetail[]): string {
+  return `error(${sqlText(guardText(code, message, details))})`;
 }
 
 /** Like {@link sqlError}, with a value at the end of the message. */
-export function sqlErrorAbout(code: string, message: string, value: string): string {
-  return `error(${sqlText(`tutti:${code}:${message}: `)} || coalesce(${value}::VARCHAR, 'NULL'))`;
+export function sqlErrorAbout(
+  code: string,
+  message: string,
+  value: string,
+  ...details: readonly ErrorDetail[]
+): string {
+  return `error(${sqlText(guardText(code, `${message}: `, details))} || coalesce(${value}::VARCHAR, 'NULL'))`;
+}
+
+/** Returns the detail by which the error of a query names the calls of these functions. */
+export function failedFunction(...names: readonly string[]): ErrorDetail {
+  return { kind: "failed-function", names };
 }

@@ -26,7 +26,7 @@ import {
   type SqlRule,
 } from "./function-entry.ts";
 import { onBytes } from "./on-bytes.ts";
-import { sqlError, sqlErrorAbout } from "./sql-type.ts";
+import { failedFunction, sqlError, sqlErrorAbout } from "./sql-type.ts";
 import { call, cast, constantText, when, type Term } from "./term.ts";
 import { withValues } from "./with-values.ts";
 
@@ -318,7 +318,7 @@ export const stringFunctions: readonly FunctionEntry[] = [
     "elt",
     "int string|binary string|binary*",
     ([index, ...values]) =>
-      `CASE WHEN ${index?.sql} < 1 OR ${index?.sql} > ${values.length} THEN ${sqlError("invalid-value", `elt: the index must be from 1 to ${values.length}`)} ELSE list_extract([${values.map((value) => value.sql).join(", ")}], ${index?.sql}) END`,
+      `CASE WHEN ${index?.sql} < 1 OR ${index?.sql} > ${values.length} THEN ${sqlError("invalid-value", `elt: the index must be from 1 to ${values.length}`, failedFunction("elt"))} ELSE list_extract([${values.map((value) => value.sql).join(", ")}], ${index?.sql}) END`,
     { rewrite: onBytes(true) },
   ),
   text("quote", "string", String.raw`('''' || replace($1, '''', '\''') || '''')`),

@@ -1,4 +1,6 @@
+import { detailOf, ownDetailsOf, withDetails } from "@tutti/stdx";
 import { DatasetError, type DatasetErrorCode, type DatasetErrorOptions } from "../../base/dataset-error.ts";
+import { hideSecrets } from "../../base/hide-secrets.ts";
 import { maskPasswords } from "./mask-passwords.ts";
 
 /** A position in an SQL text. */
@@ -10,10 +12,6 @@ export interface SqlPosition {
 
 /** Characters that an excerpt shows on each side of the caret. */
 const excerptRadius = 60;
-
-class PositionedError extends DatasetError {
-  static override readonly name: string = DatasetError.name;
-}
 
 /** Creates an error that ends with the line, the column and the line's text with a caret. */
 export function errorAt(
@@ -32,11 +30,21 @@ export function errorAt(
   const before = `${from > start ? "…" : ""}${shown.slice(from, at)}`;
   const excerpt = `${before}${shown.slice(at, to).trimEnd()}${to < end ? "…" : ""}`.replaceAll("\t", " ");
   const caret = `${" ".repeat(Array.from(before).length)}^`;
-  return new PositionedError(
-    code,
-    `${message} (line ${line}, column ${at - start + 1})\n${excerpt}\n${caret}`,
-    options,
-  );
+  const position = { kind: "position", what: hideSecrets(message), line, column: at - start + 1 } as const;
+  const error = new DatasetError(code, `${message} ${positionText(position)}\n${excerpt}\n${caret}`, options);
+  return withDetails(error, position);
+}
+
+function positionText({ line, column }: { readonly line: number; readonly column: number }): string {
+  return `(line ${line}, column ${column})`;
+}
+
+/** Returns the message of an error, with its position counted from `lineCount` lines before its SQL text. */
+export function messageAfterLines(error: DatasetError, lineCount: number): string {
+  const position = detailOf(error, "position");
+  if (position === undefined) return error.plainMessage;
+  const moved = { ...position, line: position.line + lineCount };
+  return error.plainMessage.replace(`${positionText(position)}\n`, `${positionText(moved)}\n`);
 }
 
 /** Adds a position to an error of this package, unless it has one. */
@@ -47,13 +55,12 @@ export function withPosition(thrown: unknown, position: SqlPosition): unknown {
 
 /** Adds a last line to an error, which keeps its position. */
 export function withRemark(error: DatasetError, remark: string): DatasetError {
-  const message = `${error.plainMessage}\n${remark}`;
-  return new (hasPosition(error) ? PositionedError : DatasetError)(error.code, message, error);
+  return new DatasetError(error.code, `${error.plainMessage}\n${remark}`, error);
 }
 
 /** True if the error shows a position in an SQL text. */
 export function hasPosition(error: DatasetError): boolean {
-  return error instanceof PositionedError;
+  return ownDetailsOf(error).some(({ kind }) => kind === "position");
 }
 
 export function undefinedVariable(name: string, position: SqlPosition): DatasetError {

@@ -1,5 +1,6 @@
 // A context without `sqlDialect` reads the text of `sql`, `selectExpr` and `filter("…")` as Spark SQL. Its author may
 // have meant DuckDB's SQL, so its errors name the option.
+import { hasRemedy, withDetails } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { withRemark } from "../parse/sql-error.ts";
 import type { Query } from "../parse/syntax-tree.ts";
@@ -23,6 +24,7 @@ export function withDialectHint<T>(read: () => T): T {
     return read();
   } catch (thrown) {
     const needsHint = thrown instanceof DatasetError && thrown.code !== "executor-closed";
-    throw needsHint && !thrown.message.includes(hint) ? withRemark(thrown, hint) : thrown;
+    if (!needsHint || hasRemedy(thrown, "dialect")) throw thrown;
+    throw withDetails(withRemark(thrown, hint), { kind: "has-remedy", remedy: "dialect" });
   }
 }

@@ -1,7 +1,7 @@
 import type { JobResult, RunOptions } from "@tutti/runtime";
+import { detailOf } from "@tutti/stdx";
 import { isRuntimeError } from "../../base/dataset-error.ts";
 import { raiseWarningNotes } from "../../base/warnings/task-warnings.ts";
-import { lostKeyOf } from "../../base/queries/retry-lost-outputs.ts";
 import { addDetachedNotes, addNotes } from "../accumulator.ts";
 import { explainFailure } from "../planning/explain-failure.ts";
 import type { PlannedJob } from "../planning/plan-job.ts";
@@ -21,7 +21,7 @@ export async function submitJob(
   const result = await running.catch((thrown: unknown) => {
     // A task can miss kept outputs before the executor reports their loss. The next attempt must not read them again.
     const isLost = isRuntimeError(thrown) && thrown.code === "kept-lost";
-    const lostKey = isLost ? lostKeyOf(thrown) : undefined;
+    const lostKey = isLost ? detailOf(thrown, "kept-lost")?.key : undefined;
     if (lostKey !== undefined && host.kept.delete(lostKey)) executor.release(lostKey);
     throw explainFailure(thrown, graph);
   });

@@ -1,3 +1,4 @@
+import { withDetails } from "@tutti/stdx";
 import { DatasetError, type DatasetErrorCode } from "../../base/dataset-error.ts";
 import { commitByRename } from "../../files/commits/rename/commit-by-rename.ts";
 import type { FileAccess, FileStatus } from "../../files/file-access.ts";
@@ -19,6 +20,14 @@ const codes: Readonly<Record<string, DatasetErrorCode>> = {
   FileNotFoundException: "not-found",
   FileAlreadyExistsException: "output-exists",
 };
+
+/** Hadoop's clients of buckets give a denial different classes, but they all quote its status. */
+function isDenial(exception: string, message: string): boolean {
+  return (
+    /^Access(?:Control|Denied)Exception$/.test(exception) ||
+    /Permission denied|Status Code: 40[13]\b|", 40[13], |\b40[13] (?:Forbidden|Unauthorized)/.test(message)
+  );
+}
 
 /**
  * Makes paths mean the cluster's storage. Only the bytes come from Hadoop, so globs, encodings and commits work as in
@@ -48,11 +57,13 @@ export function filesOf(request: FileRequest, store: string, signal: AbortSignal
     if (error === undefined) return response as JarMessage<Json>;
     const isRead = ["look", "list", "read"].includes(operation);
     // Java reports a local file that it may not open as missing.
-    const known = message?.includes("Permission denied") === true ? undefined : codes[error];
-    throw new DatasetError(
+    const isDenied = isDenial(error, message?.replaceAll(path, "") ?? "");
+    const known = isDenied ? undefined : codes[error];
+    const failure = new DatasetError(
       known ?? (isRead ? "unreadable" : "write-failed"),
       `Spark cannot ${isRead ? "read" : "write"} ${store}${path}: ${message ?? error}`,
     );
+    throw isDenied ? withDetails(failure, { kind: "denied", by: "files" }) : failure;
   };
   const unless = async <T>(code: DatasetErrorCode, work: Promise<T>): Promise<T | undefined> => {
     try {

@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { deadlineSignal, warnOnce } from "@tutti/stdx";
+import { deadlineSignal, detailOf, warnOnce } from "@tutti/stdx";
 import { brotliDecompressSync } from "node:zlib";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { QueryScope } from "../../base/queries/query-scope.ts";
@@ -98,8 +98,9 @@ export class JarClient {
       await this.untilUploaded(signal);
       return true;
     } catch (thrown) {
-      if (thrown instanceof DatasetError && (thrown.code === "cannot-travel" || /HTTP 4[01]\d/.test(thrown.message)))
-        return false;
+      const status = detailOf(thrown, "spark")?.httpStatus ?? 0;
+      const isRejected = status >= 400 && status < 420;
+      if (thrown instanceof DatasetError && (thrown.code === "cannot-travel" || isRejected)) return false;
       throw thrown;
     }
   }

@@ -8,6 +8,7 @@ import {
   type TaskAttempt,
 } from "@tutti/runtime";
 import { decodeRows, type HostedDriver, type HostedJob } from "@tutti/runtime/internal";
+import { withDetails } from "@tutti/stdx";
 import type { JobRunner } from "../../rdd/api/rdd-handle.ts";
 import type { SparkQuery } from "../spark-queries.ts";
 import { CodeShipper, type ShipperParts } from "./code-shipper.ts";
@@ -63,7 +64,7 @@ export class SparkExecutor implements JobRunner {
         } catch (thrown) {
           if (hasLostBlocks(thrown)) this.forget(keys);
           // Spark gives up if it cannot repeat the readers of an indeterminate stage, but the whole job can run again.
-          else if (runtimeErrorOf(thrown) !== undefined || !/indeterminate/i.test(String(thrown)))
+          else if (runtimeErrorOf(thrown) !== undefined || !/ indeterminate /i.test(String(thrown)))
             throw runtimeErrorOf(thrown) ?? thrown;
           throw lostRows(thrown);
         }
@@ -79,7 +80,10 @@ export class SparkExecutor implements JobRunner {
   require(key: string): KeptRdd {
     const found = this.kept.get(key);
     if (found !== undefined) return found;
-    throw new RuntimeError("kept-lost", `the outputs persisted as ${key} were released, or belong to another context`);
+    throw withDetails(
+      new RuntimeError("kept-lost", `the outputs persisted as ${key} were released, or belong to another context`),
+      { kind: "kept-lost", key },
+    );
   }
 
   release(key: string): void {

@@ -1,5 +1,6 @@
 import { RuntimeError } from "@tutti/runtime";
 import { reviveError } from "@tutti/runtime/internal";
+import { ownDetailsOf, withDetails } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
 
 export const testedVersions = "4.0 to 4.3";
@@ -70,7 +71,8 @@ function thrownError(details: string): RuntimeError | undefined {
   const missing = /Cannot find (?:package|module) '((?:@[^/']+\/)?\w[^/']*)/.exec(error.message)?.[1];
   if (missing === undefined) return error;
   const remedy = `executors get the packages that functions import by name; pass packages: ["${missing}"] to connectSpark`;
-  return new RuntimeError(error.code, `${error.plainMessage}; ${remedy}`, { cause: error.cause });
+  const explained = new RuntimeError(error.code, `${error.plainMessage}; ${remedy}`, { cause: error.cause });
+  return withDetails(explained, ...ownDetailsOf(error));
 }
 
 function exitError(details: string): RuntimeError | undefined {

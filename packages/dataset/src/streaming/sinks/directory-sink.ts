@@ -1,5 +1,6 @@
 import { randomUUID } from "node:crypto";
 import path from "node:path";
+import { detailOf } from "@tutti/stdx";
 import { throwIfAborted } from "../../base/aborted.ts";
 import { DatasetError, hasFlag } from "../../base/dataset-error.ts";
 import { discardInterrupted } from "../../files/commits/discard-interrupted.ts";
@@ -81,8 +82,8 @@ export function checkDirectoryTarget(
  * stays.
  */
 function explainLongName(thrown: unknown, directory: string): unknown {
-  if (!(thrown instanceof DatasetError) || !/name too long/i.test(thrown.message)) return thrown;
-  const names = thrown.message.split(/["'/\\]/);
+  if (!(thrown instanceof DatasetError)) return thrown;
+  const names = detailOf(thrown, "long-name")?.path.split(/[/\\]/) ?? [];
   const partition = names.find((name) => name.includes("=") && Buffer.byteLength(name) > nameBytesMax);
   if (partition === undefined) return thrown;
   const what = `writeTo cannot write the rows with ${shorten(partition)} to ${directory}, because a directory name has at most ${nameBytesMax} bytes`;

@@ -1,7 +1,7 @@
 // Compares the files that a stream knows with those that have their names. Times only save work: an untouched file
 // needs no checksum.
 import { crc32 } from "node:zlib";
-import { inParallel, warnOnce } from "@tutti/stdx";
+import { detailOf, inParallel, warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { FileVersion } from "../../files/file-access.ts";
 import { bytesOfKey, versionKey } from "../../files/file-version.ts";
@@ -70,7 +70,7 @@ export async function checkReadFiles(
     // An upgrade must not read all earlier input again.
     const content = await contentOf(path, { bytes, isSampled: old?.isSampled ?? true }).catch((thrown: unknown) => {
       // The stream does not need the file, which may be in cold storage.
-      if (!(thrown instanceof DatasetError) || !/denied|\b403\b|changed while/i.test(thrown.message)) throw thrown;
+      if ((detailOf(thrown, "denied") ?? detailOf(thrown, "file-changed")) === undefined) throw thrown;
       return void unreadable.push(path);
     });
     if (content === undefined) return;

@@ -1,5 +1,4 @@
-import { inParallel } from "@tutti/stdx";
-import { DatasetError } from "../../base/dataset-error.ts";
+import { detailOf, inParallel } from "@tutti/stdx";
 import { isWithin, statusOf } from "../../files/directory-tree.ts";
 import { contentOf, isSameContent, type FileContent } from "../../files/file-content.ts";
 import { bytesOfKey } from "../../files/file-version.ts";
@@ -43,7 +42,7 @@ async function presentContentOf(name: string): Promise<FileContent | undefined> 
  */
 async function unlessDenied(reading: Promise<FileContent | undefined>): Promise<FileContent | undefined> {
   return await reading.catch((thrown: unknown) => {
-    if (thrown instanceof DatasetError && /denied|\b403\b/i.test(thrown.message)) return undefined;
+    if (detailOf(thrown, "denied") !== undefined) return undefined;
     throw thrown;
   });
 }

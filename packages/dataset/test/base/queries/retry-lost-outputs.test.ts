@@ -1,4 +1,5 @@
 import { RuntimeError } from "@tutti/runtime";
+import { withDetails } from "@tutti/stdx";
 import { expect, test } from "vitest";
 import { retryLostOutputs } from "../../../src/base/queries/retry-lost-outputs.ts";
 
@@ -7,7 +8,7 @@ function missing(keys: string[]): Promise<string> {
   return retryLostOutputs(async () => {
     const key = keys.shift();
     if (key === undefined) return "done";
-    throw new RuntimeError("kept-lost", `the outputs persisted as ${key} were released, or lost with their worker`);
+    throw withDetails(new RuntimeError("kept-lost", `${key} is lost`), { kind: "kept-lost", key });
   });
 }
 

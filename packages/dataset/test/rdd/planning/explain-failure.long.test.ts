@@ -1,9 +1,14 @@
 import { RuntimeError } from "@tutti/runtime";
+import { withDetails } from "@tutti/stdx";
 import { expect, test } from "vitest";
 import { explainFailure } from "../../../src/rdd/planning/explain-failure.ts";
 import { jobOf, openWatchedContext, type Program } from "../watched-context.ts";
 
 const general = "use more partitions to make tasks smaller";
+
+function ofMemory(error: RuntimeError, stage: number): RuntimeError {
+  return withDetails(error, { kind: "failed-stage", stage }, { kind: "task-memory", advice: general });
+}
 
 test.each<[string[], Program]>([
   [[], (rdd) => rdd.map(Number).top(1)],
@@ -24,8 +29,8 @@ test.each<[string[], Program]>([
 ])("the error for a full heap names what its stage holds: %j (%#)", async (needs, program) => {
   const job = await jobOf(program);
   const stage = `stage ${job.stages.length - 1}`;
-  const thrown = new RuntimeError("task-failed", `${stage}: raise heapBytesMax, or ${general}`, { cause: "heap" });
-  const { message, cause } = explainFailure(thrown, job) as Error;
+  const thrown = new RuntimeError("task-failed", `${stage}: ${general}`, { cause: "heap" });
+  const { message, cause } = explainFailure(ofMemory(thrown, job.stages.length - 1), job) as Error;
   const advice = needs.map((need): unknown => expect.stringContaining(need));
   expect(message.split(". ")).toEqual([`[task-failed] ${stage}: raise heapBytesMax`, ...advice]);
   expect(cause).toBe("heap");
@@ -33,14 +38,14 @@ test.each<[string[], Program]>([
 
 test("the error for a full worker names its option", async () => {
   const { tutti, run } = openWatchedContext();
-  run.mockRejectedValueOnce(new RuntimeError("out-of-memory", `stage 0: ${general}`));
+  run.mockRejectedValueOnce(ofMemory(new RuntimeError("out-of-memory", `stage 0: ${general}`), 0));
   await expect(tutti.wholeTextFiles(import.meta.filename).count()).rejects.toThrow(/--memory.*Each file must fit/);
 });
 
 test("other errors stay as they are", async () => {
   const job = await jobOf((rdd) => rdd.count());
-  const messages = ["stage 0: failed", `stage 01: ${general}`, `no stage 0: ${general}`];
-  for (const error of [new Error(general), ...messages.map((message) => new RuntimeError("task-failed", message))])
+  const alike = withDetails(new RuntimeError("task-failed", `stage 0: ${general}`), { kind: "failed-stage", stage: 0 });
+  for (const error of [new Error(general), alike, ofMemory(new RuntimeError("task-failed", general), 1)])
     expect(explainFailure(error, job)).toBe(error);
 });
 

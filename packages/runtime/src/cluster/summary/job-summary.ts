@@ -1,3 +1,4 @@
+import { codeInMessage } from "@tutti/stdx";
 import type { JobReport, JobStageReport, WorkerReport } from "../wire/master-report.ts";
 import { JobAttempts } from "./job-attempts.ts";
 import type { JobEvent, JobRecord, JobRecordEnd } from "./logged-event.ts";
@@ -196,7 +197,8 @@ export class JobSummary {
   #progress(event: Exclude<JobEvent, { event: "jobRecorded" | "jobStarted" }>, atMs: number): boolean {
     if (event.event === "jobFinished") {
       const { message: why, stack } = event.error ?? {};
-      this.#finish = { outcome: why?.startsWith("[canceled]") === true ? "canceled" : event.outcome, atMs, why, stack };
+      const isCanceled = codeInMessage(why ?? "") === "canceled";
+      this.#finish = { outcome: isCanceled ? "canceled" : event.outcome, atMs, why, stack };
       this.attempts.stopAll(atMs);
       if (!this.#isRecorded) this.#close(this.#finish);
       return true;

@@ -1,3 +1,5 @@
+import { withoutCode } from "@tutti/stdx";
+import { RuntimeError } from "../../runtime-error.ts";
 import { closedReason, type LoggedEvent } from "./logged-event.ts";
 import type { Tone } from "./page-view.ts";
 import { bytesText, countText } from "./texts.ts";
@@ -30,7 +32,7 @@ export function noticeOf(event: LoggedEvent): readonly [text: string, tone: Tone
       if (!event.overtakes || event.isAdopted) return undefined;
       return [`${taskOf(event)} is slow: a speculative attempt started on ${event.worker}`, ""];
     case "taskFailed": {
-      const message = event.message.replace(/^RuntimeError: \[[\w-]+\] (?:on \w+: )?/, "");
+      const message = withoutCode(event.message.replace(`${RuntimeError.name}: `, ""));
       const where = event.worker === undefined ? "" : ` on ${event.worker}`;
       return [`${taskOf(event)} failed${where}: ${message}`, "bad"];
     }

@@ -6,6 +6,7 @@ import type { BatchAborts, CallAbort } from "../../calls/batch-aborts.ts";
 import type { CallNote } from "../../calls/call-notes.ts";
 import type { CallTimes } from "../../calls/call-times.ts";
 import { unreadable } from "../../codec/serialized-values.ts";
+import { heapExceeded } from "../../jobs/job-errors.ts";
 import { readableFormat } from "../../shipping/closure/graph/wire.ts";
 import { RuntimeError } from "../../runtime-error.ts";
 import { sendAbort } from "../abort-channel.ts";
@@ -333,11 +334,7 @@ class WorkerThread implements Thread {
     const code = (cause as { readonly code?: unknown } | undefined)?.code;
     const error =
       code === "ERR_WORKER_OUT_OF_MEMORY" && !this.#mayKeepRows
-        ? new RuntimeError(
-            "task-failed",
-            `the task exceeded the memory limit of its thread (${why}); raise heapBytesMax, or use more partitions to make tasks smaller`,
-            { cause },
-          )
+        ? heapExceeded(why, cause)
         : new RuntimeError("worker-lost", `the thread ended: ${why}`, { cause });
     this.#endWith(error);
   }

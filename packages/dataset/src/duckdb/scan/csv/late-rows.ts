@@ -10,7 +10,10 @@ import type { CsvFile } from "./csv-file.ts";
 import type { CsvParts } from "./csv-relation.ts";
 
 /** The error of a query that has guessed that its files have only rows of data. */
-export const mayBeNoData = "a row may be empty or a header";
+const mayBeNoData = sqlError("unreadable", "a row may be empty or a header", {
+  kind: "wrong-guess",
+  guess: "dataRows",
+});
 
 /** Returns the `conditionsFor` of CSV files. undefined: their rows are exact, or must be those of Spark. */
 export function lateRowConditions(files: readonly CsvFile[], parts: CsvParts): FoundFormat["conditionsFor"] {
@@ -35,7 +38,7 @@ export function lateRowConditions(files: readonly CsvFile[], parts: CsvParts): F
       ? `${value} BETWEEN '-' AND ':'`
       : `${value} BETWEEN '!' AND '\ufefe' AND ${value} <> ${sqlText(filled)}`;
     const isNarrow = new Set([...usedNames, filled]).size < names.length && guess?.() === true;
-    const otherwise = isNarrow ? sqlError("unreadable", mayBeNoData) : exact;
+    const otherwise = isNarrow ? mayBeNoData : exact;
     return [`CASE WHEN ${isUsual} THEN true ELSE ${otherwise} END`, ...ofPoints];
   };
 }

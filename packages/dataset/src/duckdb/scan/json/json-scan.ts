@@ -206,7 +206,7 @@ function roundingFaults(scan: ScanNode, files: readonly JsonFile[], fields: Sche
     const remedy = "declare the column with the option types, as a double to accept that, or as a decimal to keep it";
     const what = `${number} is rounded to the double ${Number(number)}; ${remedy}`;
     if (isTolerant(scan)) warnAt("TUTTI_CHANGED_DATA", place, what);
-    else faults.set(column, `${sqlError("invalid-cast", `${place}: ${what}`)}::VARCHAR`);
+    else faults.set(column, `${sqlError("invalid-cast", `${place}: ${what}`, { kind: "placed" })}::VARCHAR`);
   }
   return faults;
 }

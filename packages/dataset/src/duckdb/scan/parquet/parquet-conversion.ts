@@ -4,6 +4,7 @@
  * such a column, which is NULL in the rows of other files. The variants are converted above the scan, so that rows
  * which a filter excludes cause no error.
  */
+import { detailsOf } from "@tutti/stdx";
 import { DatasetError } from "../../../base/dataset-error.ts";
 import { plainName } from "../../../files/location.ts";
 import type { DataType, Field, Schema } from "../../../plan/data-type.ts";
@@ -104,7 +105,7 @@ function converted({ field, stored, path, alias }: Variant, scan: ScanNode): str
     return convertStored(alias, stored, { to: field.type, rules, path: [field.name] });
   } catch (thrown) {
     if (!(thrown instanceof DatasetError)) throw thrown;
-    const error = sqlError(thrown.code, thrown.plainMessage);
+    const error = sqlError(thrown.code, thrown.plainMessage, ...detailsOf(thrown));
     return `CASE WHEN ${alias} IS NOT NULL THEN ${error} ELSE NULL::${sqlType(field.type)} END`;
   }
 }

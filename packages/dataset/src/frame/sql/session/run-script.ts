@@ -1,9 +1,10 @@
-import { kinds } from "@tutti/stdx";
+import { kinds, withDetails } from "@tutti/stdx";
 import { runChanging } from "../../../base/queries/run-changing.ts";
 import { throwIfAborted } from "../../../base/aborted.ts";
 import { DatasetError } from "../../../base/dataset-error.ts";
 import { optionChecker, type OptionChecker } from "../../../base/option-checker.ts";
 import { shorten } from "../../../base/shorten.ts";
+import { messageAfterLines } from "../../../plan/parse/sql-error.ts";
 import { skipSpace } from "../../../plan/parse/sql-tokens.ts";
 import type { DataFrame, QueryOptions } from "../../data-frame.ts";
 import type { View } from "../../session/frame-host.ts";
@@ -146,9 +147,7 @@ export function statementOf({ sql, linesBefore }: ScriptStatement): SqlStatement
 
 /** Names the file, the line and the statement in an error, and counts its position from the start of the script. */
 function inScript(error: DatasetError, piece: ScriptStatement, file: string | undefined): DatasetError {
-  const message = error.plainMessage.replace(/(?<=\(line )\d+(?=, column \d+\)\n)/, (line) =>
-    String(Number(line) + piece.linesBefore),
-  );
+  const what = `${file === undefined ? "" : `${file}: `}${messageAfterLines(error, piece.linesBefore)}`;
   const place = `in the statement at line ${statementOf(piece)?.line}: ${statementLabel(piece.sql)}`;
-  return new DatasetError(error.code, `${file === undefined ? "" : `${file}: `}${message}\n${place}`, { cause: error });
+  return withDetails(new DatasetError(error.code, `${what}\n${place}`, { cause: error }), { kind: "in-script", what });
 }

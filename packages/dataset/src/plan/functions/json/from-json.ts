@@ -5,7 +5,7 @@ import { fieldsOf, typeText, type DataType } from "../../data-type.ts";
 import { withValues } from "../with-values.ts";
 import { withQuotedDecimals } from "./json-decimals.ts";
 import { validJson } from "./json-path.ts";
-import { sqlErrorAbout, sqlType } from "../sql-type.ts";
+import { failedFunction, sqlErrorAbout, sqlType } from "../sql-type.ts";
 
 /**
  * Takes all values as JSON out of a text and casts them by our own rules. In Spark's mode PERMISSIVE, a field that does
@@ -30,5 +30,6 @@ function misfit(json: string, type: DataType): string {
     "invalid-value",
     `from_json in the mode FAILFAST cannot read ${typeText(type)}`,
     `left(${json}, 200)`,
+    failedFunction("from_json"),
   );
 }

@@ -4,7 +4,7 @@ import { createRequire } from "node:module";
 import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { runInThisContext } from "node:vm";
-import { createMutex } from "@tutti/stdx";
+import { createMutex, hasRemedy, withDetails } from "@tutti/stdx";
 import type { CompiledModule, CompiledModules } from "../graph/graph.ts";
 import { markedUrl } from "./vite-stacks.ts";
 
@@ -36,7 +36,8 @@ export function throwWithRemedy(thrown: unknown): never {
     vitest === undefined ? "NODE_OPTIONS=--import=tsx" : 'execArgv: ["--import=tsx"] in the test options of vitest';
   const remedy = `; if this module needs the compiler of the test runner, install tsx and set ${setting}`;
   // Node.js throws the same error at each import.
-  if (!(thrown as Error).message.endsWith(remedy)) (thrown as Error).message += remedy;
+  if (!hasRemedy(thrown, "test-runner"))
+    withDetails(thrown as Error, { kind: "has-remedy", remedy: "test-runner" }).message += remedy;
   throw thrown;
 }
 
