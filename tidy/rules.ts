@@ -1,5 +1,6 @@
 import path from "node:path";
 import ts from "typescript";
+import { filesThatMatchMessages, messageMatchesIn } from "./message-matches.ts";
 
 /** A broken rule, its position, and what to write instead. */
 export interface Finding {
@@ -120,6 +121,7 @@ export function findingsIn(file: string, text: string): readonly Finding[] {
     ...(file.startsWith("packages/") ? widthFindings(text) : []),
     ...syntaxFindings(source),
     ...scopeFindings(file, text),
+    ...messageFindings(file, source),
     ...(isPure(file) ? purityFindings(source) : []),
   ];
 }
@@ -172,6 +174,14 @@ function scopeFindings(file: string, text: string): Finding[] {
         )
       : [],
   );
+}
+
+/** A better sentence must not change behavior, and messages contain the paths and names of users. */
+function messageFindings(file: string, source: ts.SourceFile): Finding[] {
+  const inPackages = /^packages\/(?!testkit)(.*)/.exec(file)?.[1];
+  if (inPackages === undefined || filesThatMatchMessages.includes(inPackages)) return [];
+  const instead = "read the code or a detail of the error (detailOf); only adapters of other systems match text";
+  return messageMatchesIn(source).map((node) => finding("messages", lineOf(source, node), instead));
 }
 
 function syntaxFindings(source: ts.SourceFile): Finding[] {

@@ -1,6 +1,8 @@
 import { globSync, readFileSync } from "node:fs";
 import path from "node:path";
+import ts from "typescript";
 import { describe, expect, test } from "vitest";
+import { filesThatMatchMessages, messageMatchesIn } from "./message-matches.ts";
 import { findingsIn } from "./rules.ts";
 
 const root = path.resolve(import.meta.dirname, "..");
@@ -24,6 +26,14 @@ test("every source file is tidy", () => {
     );
   expect(sources.length).toBeGreaterThan(20);
   expect(findings).toEqual([]);
+});
+
+test("each file that may match messages does so", () => {
+  const matches = (file: string): boolean => {
+    const text = readFileSync(path.join(root, "packages", file), "utf8");
+    return messageMatchesIn(ts.createSourceFile(file, text, ts.ScriptTarget.ESNext, true)).length > 0;
+  };
+  expect(filesThatMatchMessages.filter((file) => !matches(file))).toEqual([]);
 });
 
 describe("tidy finds", () => {
@@ -50,6 +60,12 @@ describe("tidy finds", () => {
     ["a class that is an emitter", edge, "class A extends EventEmitter {}", "syntax"],
     ["two declarations in one", edge, "const [a, b] = [1, 2];", "packed"],
     ["a spread that only saves lines", edge, "const a = { ...{ b: 1 }, c: 2 };", "packed"],
+    ["a pattern on a message", edge, "/denied/.test(thrown.message);", "messages"],
+    ["a search in an error as a string", edge, 'String(thrown).includes("denied");', "messages"],
+    ["a search in a copy of a message", edge, 'const text = messageOf(a).trim(); text.startsWith("b");', "messages"],
+    ["a search in a renamed message", edge, 'const { message: why } = a; why?.endsWith("b");', "messages"],
+    ["a comparison of a message", edge, 'error.plainMessage === "denied";', "messages"],
+    ["a part that is cut out of a message", edge, 'error.message.replace(/^stage /, "");', "messages"],
     ["a file name that says nothing", "packages/coord/src/utils.ts", "", "file-name"],
     ["a file name in another case", "packages/coord/src/someThing.ts", "", "file-name"],
     ["work left for later without a number", edge, "// TODO: more", "words"],
