@@ -29,9 +29,9 @@ export default packageConfig({
     // A program may replace `fs`, and pass that on to all imports by `syncBuiltinESMExports`.
     lateFiles({ addon: "@duckdb/node-bindings", imported: /^node:fs\b/ }),
   ],
-  // Their licences are in NOTICE. DuckDB's API has almost 200 files, which take longer to load than a small query runs. Only `spark` and
-  // Avro use the others, so that other programs neither install nor load them.
-  bundled: [/^@duckdb\//, /^@bufbuild\/protobuf/, /^@connectrpc\//, /^@uwdata\//],
+  // Their licences are in NOTICE. DuckDB's API has almost 200 files, which take longer to load than a small query runs. Only `spark`,
+  // Avro and `xxhash64` use the others, so that other programs neither install nor load them.
+  bundled: [/^@duckdb\//, /^@bufbuild\/protobuf/, /^@connectrpc\//, /^@uwdata\//, /^xxhash-wasm$/],
   // `kafka` needs only the client of topics, so programs need not install that package.
   bundledSources: { "@tutti/topics": "../topics/src/remote/connect-topics.ts" },
 });

@@ -6,6 +6,7 @@ import type { QueryScope } from "../../base/queries/query-scope.ts";
 import { localFiles } from "../../files/local-files.ts";
 import type { QueryProgress } from "../../frame/data-frame.ts";
 import { sqlText } from "../../plan/functions/sql-type.ts";
+import { loadXxhash64 } from "../functions/spark-hashes.ts";
 import { admission } from "./admission.ts";
 import { NativeResult, type EngineColumn, type EngineResult } from "./engine-result.ts";
 import type { JsLoans } from "./js-registry.ts";
@@ -216,6 +217,7 @@ export class EngineConnection {
       this.#releaseSpillDirectory ??= this.#parts.holdSpillDirectory();
       if (this.#result !== undefined) await this.#closeResult();
       await this.#parts.macros.provide(text);
+      if (text.includes("tutti_js_xxhash")) await loadXxhash64();
       this.throwIfEnded();
       return await run(text);
     });

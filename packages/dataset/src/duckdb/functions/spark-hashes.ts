@@ -1,3 +1,6 @@
+import { assert } from "@tutti/stdx";
+import createXxhash, { type XXHashAPI } from "xxhash-wasm";
+
 /**
  * A value as Spark hashes it: a letter, then its text. `i`: 32 bits, `l`: 64 bits, `f`: a float, `d`: a double, `n`:
  * the unscaled digits of a long decimal, `b`: hexadecimal bytes, `s`: a string. Spark skips NULL.
@@ -76,37 +79,15 @@ export function murmur3(bytes: Buffer, length: number, seed: number): number {
   return hash ^ (hash >>> 16);
 }
 
-const prime1 = 0x9e3779b185ebca87n;
-const prime2 = 0xc2b2ae3d27d4eb4fn;
-const prime3 = 0x165667b19e3779f9n;
-const prime4 = 0x85ebca77c2b2ae63n;
-const prime5 = 0x27d4eb2f165667c5n;
+let xxhash: XXHashAPI | undefined;
 
-const wrap = (value: bigint): bigint => BigInt.asUintN(64, value);
-const rotate64 = (value: bigint, count: bigint): bigint => wrap(value << count) | (wrap(value) >> (64n - count));
-const round = (lane: bigint, word: bigint): bigint => wrap(rotate64(lane + word * prime2, 31n) * prime1);
+/** Makes `xxhash64` available on this thread. Its WebAssembly starts only asynchronously. */
+export async function loadXxhash64(): Promise<void> {
+  xxhash ??= await createXxhash();
+}
 
 /** Returns Spark's `xxhash64`. */
-export function xxhash64(bytes: Buffer, length: number, signedSeed: bigint): bigint {
-  const seed = wrap(signedSeed);
-  let hash = seed + prime5;
-  let at = 0;
-  if (length >= 32) {
-    let lanes = [seed + prime1 + prime2, seed + prime2, seed, seed - prime1];
-    for (; at + 32 <= length; at += 32) {
-      const start = at;
-      lanes = lanes.map((lane, index) => round(lane, bytes.readBigUInt64LE(start + 8 * index)));
-    }
-    hash = [1n, 7n, 12n, 18n].reduce((sum, count, index) => sum + rotate64(lanes[index] ?? 0n, count), 0n);
-    for (const lane of lanes) hash = wrap((hash ^ round(0n, lane)) * prime1 + prime4);
-  }
-  hash += BigInt(length);
-  for (; at + 8 <= length; at += 8) hash = rotate64(hash ^ round(0n, bytes.readBigUInt64LE(at)), 27n) * prime1 + prime4;
-  for (; at + 4 <= length; at += 4)
-    hash = rotate64(hash ^ (BigInt(bytes.readUInt32LE(at)) * prime1), 23n) * prime2 + prime3;
-  for (; at < length; at += 1) hash = rotate64(hash ^ (BigInt(bytes.readUInt8(at)) * prime5), 11n) * prime1;
-  hash = wrap(hash);
-  hash = wrap((hash ^ (hash >> 33n)) * prime2);
-  hash = wrap((hash ^ (hash >> 29n)) * prime3);
-  return BigInt.asIntN(64, hash ^ (hash >> 32n));
+export function xxhash64(bytes: Buffer, length: number, seed: bigint): bigint {
+  assert(xxhash !== undefined, "a connection loads xxhash64 before a statement that calls it");
+  return BigInt.asIntN(64, xxhash.h64Raw(bytes.subarray(0, length), seed));
 }
