@@ -1,5 +1,5 @@
 import { existsSync, rmSync } from "node:fs";
-import { mkdir, mkdtemp, rm, statfs } from "node:fs/promises";
+import { mkdir, mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { claimDirectory, removeDeadDirectories } from "@tutti/link/owned-directory";
@@ -116,12 +116,6 @@ export async function openFragmentDirectory(parent?: string): Promise<FragmentDi
     removeFile: (name) => rm(name, { force: true }),
     remove: () => rm(made, { recursive: true, force: true }),
   };
-}
-
-/** Returns the free space on the disk of a directory. */
-export async function freeBytesOf(directory: FragmentDirectory): Promise<number> {
-  const { bavail, bsize } = await statfs(directory.path);
-  return bavail * bsize;
 }
 
 /** Removes the directories of killed processes: the claimed ones at once, and others after a day. */

@@ -8,7 +8,6 @@ export type Guess =
   | "narrowDecimals"
   | "finiteDoubles"
   | "dataRows"
-  | "inflatedCopies"
   | "rewrites"
   | "extraValues"
   | "regularFiles";

@@ -9,7 +9,6 @@ import { fromEngine } from "../connection/engine-error.ts";
 import { useConnection } from "../connection/engine-instance.ts";
 import { lendJsFunctions } from "../connection/js-plan-functions.ts";
 import { batchesOf, openQuery } from "../connection/read-chunks.ts";
-import { InflatedCopies } from "../scan/inflated-copies.ts";
 import type { ScanFinder } from "../scan/scan-finder.ts";
 import type { FoundScan } from "../scan/scan-format.ts";
 import { compilePlan } from "../sql/compile-plan.ts";
@@ -26,9 +25,9 @@ export function createHost(connections: ContextConnections, scans: ScanFinder): 
   const find: EngineHost["find"] = async (scan, connection) =>
     plannedTableOf(scan)?.found ?? (await scans.find(scan, connection));
   const compile: Compile = async (plan, connection, options = {}) => {
-    const { attempt, onSmallResult, run, inflated } = options;
+    const { attempt, onSmallResult, run } = options;
     if (run !== undefined) lendJsFunctions(plan, connection);
-    const { leaf, scans: found } = await openLeaves(plan, { connection, run, find, tableOf, inflated, attempt });
+    const { leaf, scans: found } = await openLeaves(plan, { connection, run, find, tableOf, attempt });
     if (hasSmallResult(plan, found)) onSmallResult?.();
     const onRewrite = attempt?.mayGuess("rewrites") === true ? () => void attempt.guess("rewrites") : undefined;
     const rewriter = onRewrite && mayRewrite(plan) ? await import("./rewrite-by-statistics.ts") : undefined;
@@ -53,19 +52,11 @@ export function createHost(connections: ContextConnections, scans: ScanFinder): 
     if (run.onProgress !== undefined) await connection.followProgress(run.onProgress);
     let isSmall = false;
     const onSmallResult = (): void => void (isSmall = true);
-    const mayCopy = keepsAllRows && attempt.mayGuess("inflatedCopies");
-    const inflated = mayCopy ? new InflatedCopies(taskOptions.spillDirectory) : undefined;
-    try {
-      const options = { attempt, onSmallResult, run, inflated };
-      const sql = "kind" in source ? await compile(source, connection, options) : source.sql;
-      if (inflated !== undefined && inflated.sources.size > 0) attempt.guess("inflatedCopies");
-      // Tells regular expressions in JavaScript when they must stop.
-      if (run.scope.deadline < Infinity && sql.includes("tutti_deadline()"))
-        await connection.run(`SET VARIABLE tutti_deadline = ${Math.ceil(run.scope.deadline)}`);
-      return await use(sql, connection, keepsAllRows && (isSmall || attempt.hasGuessed()));
-    } finally {
-      await inflated?.remove();
-    }
+    const sql = "kind" in source ? await compile(source, connection, { attempt, onSmallResult, run }) : source.sql;
+    // Tells regular expressions in JavaScript when they must stop.
+    if (run.scope.deadline < Infinity && sql.includes("tutti_deadline()"))
+      await connection.run(`SET VARIABLE tutti_deadline = ${Math.ceil(run.scope.deadline)}`);
+    return await use(sql, connection, keepsAllRows && (isSmall || attempt.hasGuessed()));
   };
   const execute: EngineHost["execute"] = (plan, use, run) =>
     withConnection((connection) => start(plan, { connection, run, use }), run.scope);

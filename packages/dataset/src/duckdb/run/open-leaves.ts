@@ -7,7 +7,6 @@ import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { rowsMaxOf } from "../../plan/row-bound.ts";
 import { inputsOf, nodesOf, walkPlan } from "../../plan/walk-plan.ts";
 import type { EngineConnection } from "../connection/engine-connection.ts";
-import type { InflatedCopies } from "../scan/inflated-copies.ts";
 import type { FoundScan } from "../scan/scan-format.ts";
 import { scanSql } from "../scan/scan.ts";
 import type { LeafCompiler } from "../sql/compile-plan.ts";
@@ -24,7 +23,6 @@ interface LeafParts extends Pick<EngineHost, "find"> {
   readonly run?: QueryRun | undefined;
   /** undefined: only the columns of the query are needed, so kept results and rows of the program need not exist. */
   readonly tableOf?: (id: string) => string;
-  readonly inflated?: InflatedCopies | undefined;
   /** undefined: the query makes no guess. */
   readonly attempt?: Attempt | undefined;
 }
@@ -32,7 +30,7 @@ interface LeafParts extends Pick<EngineHost, "find"> {
 /** Finds the data of the leaves of a plan, and makes it readable for a connection. */
 export async function openLeaves(
   plan: ResolvedPlan,
-  { connection, run, find, tableOf, inflated, attempt }: LeafParts,
+  { connection, run, find, tableOf, attempt }: LeafParts,
 ): Promise<LeafCompiler & { readonly scans: ReadonlyMap<ScanNode, FoundScan> }> {
   const found = new Map<ScanNode, FoundScan>();
   const loaded = new Map<ScanNode, string | undefined>();
@@ -47,10 +45,8 @@ export async function openLeaves(
   for (const [scan, columns] of scans) {
     if (run !== undefined) loaded.set(scan, await plannedTableOf(scan)?.rows?.load(run));
     const one = early.get(scan) ?? (await find(scan, connection));
-    if (run !== undefined)
-      await one.fetch?.([...columns], { ...transferOptionsOf(run), engine: connection, readsAll, inflated });
-    const hasCopies = inflated !== undefined && inflated.sources.size > 0;
-    found.set(scan, hasCopies ? { ...one, relationOf: (files) => one.relationOf(files, inflated.sources) } : one);
+    if (run !== undefined) await one.fetch?.([...columns], { ...transferOptionsOf(run), engine: connection, readsAll });
+    found.set(scan, one);
   }
   const localIds = new Set(nodesOf(plan).flatMap((node) => (node.kind === "local" ? node.attachment.id : [])));
   const storedFiles = new Map<string, readonly string[]>();

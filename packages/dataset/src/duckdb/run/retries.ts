@@ -68,8 +68,6 @@ export const retries: readonly Retry[] = [
   withoutGuarded("finiteDoubles"),
   // A column of CSV that the sample always fills shows that no later row is empty or a header.
   withoutGuarded("dataRows"),
-  // The query succeeds on inflated copies of gzip files. Errors must name the real files, and copies may fill the disk.
-  without("inflatedCopies", () => true),
   // The statistics are right. Otherwise a rewritten plan may keep many values that cannot spill.
   { ...without("rewrites", (thrown) => fromEngine(thrown).code === "out-of-memory"), repeatsFunctions: true },
   // No value fails that the SQL computes only so that the engine plans it faster.

@@ -94,12 +94,8 @@ export function fetchChecked(
       const { source, path, bytes, lineBytesMax } = file;
       // A query that needs only the first rows must not decompress all.
       if (checked.has(file) || (isCompressed(source) && options.readsAll !== true)) continue;
-      // The engine may reject padding, and a copy must not change the result.
-      const giveUp = (): void => options.inflated?.giveUp();
-      const content = (): AsyncIterable<Buffer> =>
-        options.inflated?.keep(file, contentOf(source, undefined, giveUp)) ?? contentOf(source);
       let isOdd = !isCompressed(source) && (source !== path || bytes > pieceBytes) && (await hasOddBorder(source));
-      const watched = (): AsyncIterable<Buffer> => watchBorders(watch(file, content()), () => (isOdd = true));
+      const watched = (): AsyncIterable<Buffer> => watchBorders(watch(file, contentOf(source)), () => (isOdd = true));
       const isLong = isCompressed(source)
         ? (await measureLines(watched(), options.signal)).longest > reportedBytesMax
         : (source !== path || bytes > reportedBytesMax) && (await hasLongLine(source));

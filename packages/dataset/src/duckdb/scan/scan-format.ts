@@ -10,7 +10,6 @@ import type { ByteRange, RemoteCopies, RemoteCopy } from "../../files/remote-cop
 import type { FoundFile } from "../../files/find-files.ts";
 import { isCompressed } from "../../formats/compression/decompressed.ts";
 import type { RowPosition } from "../../formats/text/line-of-row.ts";
-import type { InflatedCopies } from "./inflated-copies.ts";
 import type { StoredNode } from "./stored-tree.ts";
 import type { FileCopy, TextCopies } from "./text-copies.ts";
 import type { TableLayout } from "../../formats/text/odd-rows.ts";
@@ -90,8 +89,6 @@ export interface ColumnFetchOptions extends SourceFetchOptions {
   readonly ignoresLateData?: boolean;
   /** True if the query reads its files to their ends before it has a result. */
   readonly readsAll?: boolean;
-  /** Takes the content of the compressed files that are checked. */
-  readonly inflated?: InflatedCopies | undefined;
   readonly engine: EngineConnection;
 }
 
@@ -150,10 +147,8 @@ export interface FoundFormat {
   readonly partitions?: readonly PartitionColumn[];
   /** Lowercase names of the columns that are right only if all files are read together. undefined: there are none. */
   readonly uneven?: ReadonlySet<string>;
-  /**
-   * Returns SQL for the rows of some of the files, to stand after FROM. It may read `copies` in place of their sources.
-   */
-  readonly relationOf: (files: readonly string[], copies?: ReadonlyMap<string, string>) => string;
+  /** Returns SQL for the rows of some of the files, to stand after FROM. */
+  readonly relationOf: (files: readonly string[]) => string;
   /** A condition on the relation that is false for the row of a malformed record. undefined: there are no such rows. */
   readonly isRecord?: string;
   /**
@@ -257,12 +252,7 @@ export function formatOfFiles<File extends ScanFile>(
   const byName = new Map(files.map((file) => [plainName(file.path), file]));
   return {
     files: [...byName.keys()],
-    relationOf(names, copies) {
-      const some = names.flatMap((name) => byName.get(name) ?? []);
-      return relationOf(
-        copies === undefined ? some : some.map((one) => ({ ...one, source: copies.get(one.source) ?? one.source })),
-      );
-    },
+    relationOf: (names) => relationOf(names.flatMap((name) => byName.get(name) ?? [])),
     async locate(name, position) {
       const file = byName.get(name) ?? files.find(({ source }) => plainName(source) === name);
       // The line is a detail of another error. The file may be damaged, or its copy not written yet.

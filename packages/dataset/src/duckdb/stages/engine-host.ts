@@ -6,7 +6,6 @@ import type { Schema } from "../../plan/data-type.ts";
 import type { ScanNode } from "../../plan/plan-node.ts";
 import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
 import type { Attempt, AttemptRun } from "../run/attempt.ts";
-import type { InflatedCopies } from "../scan/inflated-copies.ts";
 import type { FoundScan } from "../scan/scan-format.ts";
 import type { TaskOptions } from "./engine-options.ts";
 
@@ -19,8 +18,6 @@ export interface CompileOptions {
   readonly isWide?: boolean;
   /** Set if the query runs next. Then the files that it reads are brought to this machine. */
   readonly run?: QueryRun;
-  /** Allows a query that reads copies of compressed files. Its errors would name the copies. */
-  readonly inflated?: InflatedCopies | undefined;
 }
 
 export type Compile = (plan: ResolvedPlan, connection: EngineConnection, options?: CompileOptions) => Promise<string>;

@@ -16,12 +16,9 @@ export function compressionOf(path: string): "gz" | "zst" | undefined {
   return /\.(gz|zst)$/.exec(baseName(path))?.[1] as "gz" | "zst" | undefined;
 }
 
-/**
- * Reads a file, and decompresses it if its name says that it is compressed. Calls `onPadding` if zero bytes follow a
- * gzip stream.
- */
-export function contentOf(path: string, open?: OpenFile, onPadding?: () => void): AsyncGenerator<Buffer> {
-  return isCompressed(path) ? decompressed(path, open, onPadding) : chunksOfWhole(path, open);
+/** Reads a file, and decompresses it if its name says that it is compressed. */
+export function contentOf(path: string, open?: OpenFile): AsyncGenerator<Buffer> {
+  return isCompressed(path) ? decompressed(path, open) : chunksOfWhole(path, open);
 }
 
 /** The strings of such chunks are small enough for V8's young generation. */
@@ -48,13 +45,9 @@ export async function* transientContentOf(path: string): AsyncGenerator<Buffer> 
 }
 
 /** Decompresses a file. Throws `unreadable` if it is damaged or truncated. */
-async function* decompressed(
-  path: string,
-  open: OpenFile = openReader,
-  onPadding?: () => void,
-): AsyncGenerator<Buffer> {
+async function* decompressed(path: string, open: OpenFile = openReader): AsyncGenerator<Buffer> {
   if (compressionOf(path) === "gz") {
-    yield* gunzipped(path, { open, onPadding });
+    yield* gunzipped(path, { open });
     return;
   }
   const file = await open(path);
@@ -70,14 +63,12 @@ async function* decompressed(
 interface GunzipOptions {
   readonly open?: OpenFile;
   readonly zlib?: ZlibOptions;
-  /** Called if zero bytes follow the last member. */
-  readonly onPadding?: (() => void) | undefined;
 }
 
 /** Decompresses a `.gz` file. */
 async function* gunzipped(
   path: string,
-  { open = openReader, zlib = { chunkSize: chunkBytes }, onPadding }: GunzipOptions,
+  { open = openReader, zlib = { chunkSize: chunkBytes } }: GunzipOptions,
 ): AsyncGenerator<Buffer> {
   const gunzip = createGunzip(zlib);
   let readBytes = 0;
@@ -96,7 +87,6 @@ async function* gunzipped(
   } finally {
     await file.close();
   }
-  onPadding?.();
 }
 
 /** Decompresses a truncated `.gz` file up to its last line feed. */

@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { openWithFolder } from "../../open-with-folder.ts";
 
 const { tutti, directory } = await openWithFolder();
-/** It is longer than a sample, and large enough for an inflated copy. */
+/** It is longer than a sample. */
 const first = gzipSync(`v,w\n${`1,${"x".repeat(500)}\n`.repeat(2000)}`, { level: 0 });
 
 test.each([1, 512, 3_000_000])("a gzip member after %i zero bytes fails the read", async (count) => {

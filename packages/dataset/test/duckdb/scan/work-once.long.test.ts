@@ -1,12 +1,9 @@
 import { readdirSync, readFileSync, statSync, utimesSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { Readable } from "node:stream";
 import { gzipSync } from "node:zlib";
 import { createPrng } from "@tutti/stdx";
 import { describe, expect, it } from "vitest";
 import { castOnceBytesMin } from "../../../src/duckdb/scan/csv/cast-once.ts";
-import { InflatedCopies } from "../../../src/duckdb/scan/inflated-copies.ts";
-import type { ScanFile } from "../../../src/duckdb/scan/scan-format.ts";
 import { col, createContext, t, udf, type DataFrame } from "../../../src/index.ts";
 import { openWithFolder } from "../../open-with-folder.ts";
 
@@ -47,14 +44,8 @@ describe("a gzip file that a query reads whole", () => {
   const plain = fileOf("rows.csv", `id,n\n${rows}`);
   const packed = fileOf("rows.csv.gz", gzipSync(`id,n\n${rows}`));
 
-  it("gives its rows from a copy, which is removed", async () => {
-    const spillDirectory = path.join(directory, "spill");
-    await using own = createContext({ spillDirectory });
-    const expected = await own.read.csv(plain).collect();
-    utimesSync(spillDirectory, 0, 0);
-    expect(await own.read.csv(packed).collect()).toEqual(expected);
-    expect(statSync(spillDirectory).mtimeMs).toBeGreaterThan(0);
-    expect(readdirSync(spillDirectory)).toEqual([]);
+  it("has the rows of the plain file", async () => {
+    expect(await tutti.read.csv(packed).collect()).toEqual(await tutti.read.csv(plain).collect());
   });
 
   it("keeps its rows if the query reads it twice, and then another file", async () => {
@@ -67,23 +58,8 @@ describe("a gzip file that a query reads whole", () => {
     ["row", gzipSync(`id,n\n${rows}1,2,3\n`), /bad-row\.csv\.gz, line 80002/],
     ["value", gzipSync(`id,n\n${rows}x,2\n`), /bad-value\.csv\.gz, line 80002/],
     ["end", readFileSync(packed).subarray(0, -9), /bad-end\.csv\.gz/],
-  ])("is named by the error for a bad %s, and leaves no copy", async (kind, bytes, message) => {
-    const spillDirectory = path.join(directory, `spill-${kind}`);
-    await using own = createContext({ spillDirectory });
-    await expect(own.read.csv(fileOf(`bad-${kind}.csv.gz`, bytes)).collect()).rejects.toThrow(message);
-    expect(readdirSync(spillDirectory)).toEqual([]);
-  });
-
-  it.each([
-    ["the directory cannot be written", path.join(plain, "spill"), 1],
-    ["the content exceeds the bound", path.join(directory, "bound"), 257],
-  ])("is checked without a copy if %s", async (_, parent, mebibytes) => {
-    const copies = new InflatedCopies(parent);
-    const chunks = [Buffer.alloc(10), Buffer.allocUnsafe(mebibytes * 2 ** 20)];
-    const file = { source: packed, bytes: 2 ** 20 } as ScanFile;
-    expect(await Readable.from(copies.keep(file, Readable.from(chunks))).toArray()).toHaveLength(2);
-    expect(copies.sources.size).toBe(0);
-    await copies.remove();
+  ])("is named by the error for a bad %s", async (kind, bytes, message) => {
+    await expect(tutti.read.csv(fileOf(`bad-${kind}.csv.gz`, bytes)).collect()).rejects.toThrow(message);
   });
 });
 

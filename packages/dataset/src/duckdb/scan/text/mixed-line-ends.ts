@@ -75,13 +75,11 @@ export function textChecks(files: readonly TextFile[], copies: TextCopies): Text
   }
   const fetch = fetchChecked(files, copies, watch);
   const hasLongLines = files.some(({ lineBytesMax }) => lineBytesMax !== undefined);
-  const byPath = new Map(files.map((file) => [file.path, file]));
   const isSuspect = (file: LineFile): boolean => unclear.has(file) || mixed.has(file.path);
   return {
     fetch,
     optionsOf(some) {
-      // Some sources may be inflated copies.
-      const open = mayBeStrict ? some.flatMap(({ path }) => byPath.get(path) ?? []).filter(isSuspect) : [];
+      const open = mayBeStrict ? some.filter(isSuspect) : [];
       // Threads overlook a CR at the border of their pieces, and `fetch` checks only the usual borders of plain files.
       const isSerial = open.some(({ source }) => hasLongLines || isCompressed(source));
       return [`strict_mode = ${open.length > 0}`, ...(isSerial ? ["parallel = false"] : [])];
