@@ -140,7 +140,7 @@ export default {
           "^packages/spark-wire/",
           "^packages/[^/]+/src/(server|recipes|testing|sim|check|cluster|tables|files|sockets)/index\\.ts$",
           "^packages/link/src/(short-wait|owned-directory)\\.ts$",
-          "^packages/stdx/src/wait-at-most\\.ts$",
+          "^packages/stdx/src/(wait-at-most|send-http)\\.ts$",
         ],
       },
     },
@@ -148,7 +148,7 @@ export default {
       name: "shared-code-knows-nobody",
       severity: "error",
       from: { path: "^packages/(stdx|compression)/src" },
-      to: { path: ["^packages/(?!$1/)", "node_modules"] },
+      to: { path: ["^packages/(?!$1/)", "node_modules"], pathNot: "/node_modules/hysnappy/" },
     },
     {
       name: "links-know-nobody",
@@ -186,7 +186,12 @@ export default {
         dependencyTypes: ["npm-dev", "npm-no-pkg", "npm-unknown"],
         dependencyTypesNot: ["npm-peer"],
         // Bundled into the packages that use them. See the next rule for those of others.
-        pathNot: ["^packages/(stdx|link|compression|topics)/", bundledForSpark, buildOfPage],
+        pathNot: [
+          "^packages/(stdx|link|compression|topics)/",
+          "/node_modules/xxhash-wasm/",
+          bundledForSpark,
+          buildOfPage,
+        ],
       },
     },
     {
