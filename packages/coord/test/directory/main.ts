@@ -9,6 +9,7 @@ import { once } from "node:events";
 import {
   appendFileSync,
   copyFileSync,
+  cpSync,
   existsSync,
   mkdtempSync,
   readdirSync,
@@ -54,7 +55,7 @@ if (values.beside !== undefined) {
       "packages/coord/test/directory/stress-process.ts",
     ),
   );
-  copyFileSync(programs[0]!, programs[1]!);
+  cpSync(programs[0]!, programs[1]!);
 }
 const crashes: string[] = [];
 const faults: Record<string, number> = {};

@@ -1,9 +1,13 @@
 // A process of the suite `directory`. It takes a lock and writes a node, and notes each in a journal. A service also takes part in a
 // schedule. A command does its work in a few short sessions, and ends. Earlier releases run a copy of this file.
 import { appendFileSync } from "node:fs";
+import { flushCompileCache } from "node:module";
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect, CoordError, type Session } from "../../src/index.ts";
 import { createLock, startSchedule } from "../../src/recipes/index.ts";
+
+// A kill would lose the cache.
+flushCompileCache();
 
 const [directory = "", journal = "", name = "", role = ""] = process.argv.slice(2);
 const note = (...words: unknown[]): void => appendFileSync(journal, `${[name, ...words].join(" ")}\n`);
