@@ -1,5 +1,5 @@
 import type { DefaultTheme } from "vitepress";
-import { packageTopics } from "../reference/topics.ts";
+import { packageTopics } from "../../scripts/docs/reference/topics.ts";
 
 const overview: DefaultTheme.SidebarItem = {
   text: "API reference",

@@ -63,8 +63,8 @@ export type SampleErrorCode = "busy" | "gone" | "new";`;
 
 test("a page is unreadable if a signature has an unnamed parameter, many type parameters or a great length", () => {
   const faultsIn = (code: string): string[] => unreadableSignatures(`### join\n\n\`\`\`ts\n${code}\n\`\`\`\n`);
-  expect(faultsOf("join<K>(other: Rdd<K>): Rdd<K>")).toEqual([]);
-  expect(faultsOf("join(__namedParameters: Options): void")).toHaveLength(1);
-  expect(faultsOf("join<A, B, C, D, E, F>(): void")).toHaveLength(1);
-  expect(faultsOf(`join(\n${"  other: Rdd,\n".repeat(40)}): void`)).toHaveLength(1);
+  expect(faultsIn("join<K>(other: Rdd<K>): Rdd<K>")).toEqual([]);
+  expect(faultsIn("join(__namedParameters: Options): void")).toHaveLength(1);
+  expect(faultsIn("join<A, B, C, D, E, F>(): void")).toHaveLength(1);
+  expect(faultsIn(`join(\n${"  other: Rdd,\n".repeat(40)}): void`)).toHaveLength(1);
 });

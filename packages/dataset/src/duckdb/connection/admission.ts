@@ -43,8 +43,8 @@ const taskWaitMsMax = 1000;
 
 /**
  * Admission control for libuv's pool. If long calls hold all permits and a new call arrives, the latest of them is
- * preempted. It starts again when its turn among the long calls has come. docs/internals/design/0008-admission.md has the
- * reasons.
+ * preempted. It starts again when its turn among the long calls has come. docs/internals/design/0008-admission.md has
+ * the reasons.
  */
 export class Admission {
   readonly #callsMax: number;

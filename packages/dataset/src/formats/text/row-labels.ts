@@ -1,5 +1,5 @@
-// The words that label rows, from the strongest evidence to the weakest. docs/internals/design/0029-readers.md says how they are
-// used.
+// The words that label rows, from the strongest evidence to the weakest. docs/internals/design/0029-readers.md says how
+// they are used.
 
 /** The plain labels of a total. One of them must be the whole value. */
 export const totalWords = "(?:(?:grand |sub)?totals?|sum|summe|gesamt):?";

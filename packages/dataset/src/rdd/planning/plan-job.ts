@@ -16,7 +16,8 @@
 //
 // So a stage always comes after those that it reads. The rows of a lineage that is read twice are stored, if functions
 // compute them. A complete cache hides everything behind it. Planning does no I/O and calls no function of the user.
-// The program of a stage is plain data, which names functions by their index. See docs/internals/design/0030-rdd-jobs.md.
+// The program of a stage is plain data, which names functions by their index. See
+// docs/internals/design/0030-rdd-jobs.md.
 import type { AnyFunction, JobGraph, KeepPlace, OutputSource, Stage, StageInput, TaskModule } from "@tutti/runtime";
 import type { PackedValue } from "@tutti/runtime/internal";
 import { onlyReads, returnsArrayLiteral } from "@tutti/runtime/internal";
