@@ -32,7 +32,10 @@ function denied(code: DatasetErrorCode, message: string, by: "bucket" | "loan"):
   return withDetails(new DatasetError(code, message), { kind: "denied", by });
 }
 
-/** True for the error of a request that a bucket has denied. A cause does not count: earlier requests may have had effects. */
+/**
+ * True for the error of a request that a bucket has denied. A cause does not count, because earlier requests may have
+ * had effects.
+ */
 export function isDenied(thrown: unknown): boolean {
   return ownDetailsOf(thrown).some((one) => one.kind === "denied" && (one.by === "bucket" || one.by === "loan"));
 }
