@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { connect } from "../src/index.ts";
+import { acls, connect } from "../src/index.ts";
 import { acquireAll, createCounter, createLock, createQueue, withLock } from "../src/recipes/index.ts";
 import { startServer } from "../src/server/index.ts";
 
@@ -14,6 +14,16 @@ test("a Stat gives a write its expected version, also as a copy with further opt
   await expect(session.transaction().set("/a", "3", first).commit()).rejects.toMatchObject({ code: "bad-version" });
   await session.delete("/a", { ...second, timeoutMs: 60_000 });
   expect(await session.exists("/a")).toBeFalsy();
+});
+
+test("a Stat gives setAcl the version of the ACL, and not that of the data", async () => {
+  await using server = await startServer();
+  await using session = await connect(server);
+  await session.create("/a", "1");
+  await session.set("/a", "2");
+  const { stat } = await session.getAcl("/a");
+  expect(await session.setAcl("/a", acls.open, stat)).toMatchObject({ version: 1, aversion: 1 });
+  await expect(session.setAcl("/a", acls.readOnly, stat)).rejects.toMatchObject({ code: "bad-version" });
 });
 
 test("a lease gives a call its signal, and its path has no effect", async () => {

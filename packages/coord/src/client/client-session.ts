@@ -176,7 +176,9 @@ export class ClientSession implements Session {
 
   async setAcl(path: string, acl: readonly Acl[], given?: VersionOptions): Promise<Stat> {
     const options = checkedVersion("session.setAcl", given);
-    const body = { path: this.#path(path, "setAcl"), acl, version: versionOf(options) };
+    // The `version` of a `Stat` is that of the data.
+    const expected = "aversion" in options ? { version: (options as Stat).aversion } : options;
+    const body = { path: this.#path(path, "setAcl"), acl, version: versionOf(expected) };
     return (await this.#do("setAcl", body, options)).stat;
   }
 

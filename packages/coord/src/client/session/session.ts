@@ -229,7 +229,7 @@ export interface Session extends AsyncDisposable {
    * Replaces the ACL of a node. `version` refers to the version of the ACL, `stat.aversion`.
    * @param path Absolute path of the node.
    * @param acl The new entries.
-   * @param options The expected `version`, and the limits of the call.
+   * @param options The expected `version`, and the limits of the call. A `Stat` gives its `aversion`.
    * @throws `no-node`, `no-auth` without the admin permission, `invalid-acl`, `bad-version`.
    * @example
    * (await session.setAcl("/app", acls.readOnly)).aversion; // => 1
