@@ -1,4 +1,5 @@
 import { cp, readdir, rename } from "node:fs/promises";
+import { withDetails } from "@tutti/stdx";
 import { expect, test } from "vitest";
 import { DatasetError } from "../../src/base/dataset-error.ts";
 import { identifyWrites } from "../../src/files/commits/write-markers.ts";
@@ -39,6 +40,7 @@ test("an append to a bucket whose data files were archived has the same names, a
 });
 
 test("a file has no id if Windows or macOS denies the listing of its directory", async () => {
-  const list = () => Promise.reject(new DatasetError("unreadable", "EPERM: operation not permitted, scandir"));
+  const denied = withDetails(new DatasetError("unreadable", "EPERM"), { kind: "denied", by: "files" });
+  const list = () => Promise.reject(denied);
   expect(await identifyWrites({ list }, ["out/day=1/part-0.json"])).toEqual([undefined]);
 });
