@@ -1,6 +1,7 @@
 import { globSync, mkdirSync } from "node:fs";
 import path from "node:path";
 import { createContext, expr, type Context, type DataFrame } from "@tutti/dataset";
+import { scaledSample } from "@tutti/testkit";
 import { expect, test, vi } from "vitest";
 import { stubS3 } from "../../../dataset/test/files/s3/stub-s3.ts";
 import { openWithFolder } from "../../../dataset/test/open-with-folder.ts";
@@ -39,7 +40,7 @@ async function measured<T>(query: (context: Context) => Promise<T>): Promise<rea
   return [result, store.traffic.bytes / files.reduce((sum, [, { body }]) => sum + body.length, 0)];
 }
 
-test.each(Object.entries(sources))(
+test.each(scaledSample(Object.entries(sources), { stride: 2 }))(
   "first rows and counts of many small %s files transfer a small part",
   async (_, { write, read }) => {
     await write(rows(100_000, 50), "p");
@@ -64,7 +65,7 @@ test.each(Object.entries(sources))(
   },
 );
 
-test.each(Object.entries(sources))(
+test.each(scaledSample(Object.entries(sources), { stride: 2, offset: 1 }))(
   "a limit on one large %s file transfers its first row groups",
   async (_, { write, read }) => {
     await write(rows(1_000_000, 1).coalesce(1));

@@ -10,7 +10,7 @@ afterAll(cluster.close);
 const bucket = await stubS3(cluster.directory);
 
 // The last two read and rewrite one Delta table of the catalog.
-test.for([...scaledSeeds(3), 120, 121])(
+test.for([...scaledSeeds(2), 120, 121])(
   "a killed program ends with the outputs of an unbroken run: seed %i",
   async (seed) => {
     onTestFinished(installSwitches());

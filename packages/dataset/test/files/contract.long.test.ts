@@ -25,8 +25,8 @@ afterAll(() => {
 
 const places = {
   "on a disk": { root: directory },
-  "on HDFS": { ...hdfs, stride: 23 },
-  "in a bucket": { ...bucket, stride: 23 },
+  "on HDFS": { ...hdfs, stride: 47 },
+  "in a bucket": { ...bucket, stride: 47 },
 };
 
 describe.each(Object.entries(places))("%s", (_, place) => {

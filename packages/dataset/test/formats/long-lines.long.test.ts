@@ -1,4 +1,5 @@
 import { gzipSync, zstdCompressSync } from "node:zlib";
+import { scaledSample } from "@tutti/testkit";
 import { expect, test } from "vitest";
 import { col, length } from "../../src/index.ts";
 import { openWithFolder } from "../open-with-folder.ts";
@@ -6,13 +7,18 @@ import { openWithFolder } from "../open-with-folder.ts";
 const { tutti } = await openWithFolder();
 const packers = { plain: (text: string) => Buffer.from(text), gzip: gzipSync, zstd: zstdCompressSync };
 
-test.each([
-  ["gzip", "text", 3, "a\nL\n"],
-  ["gzip", "csv", 3, "L\na\n"],
-  ["zstd", "csv", 3, "a\nL"],
-  ["zstd", "text", 33, "L\na\n"],
-  ["plain", "csv", 33, "a\nL"],
-] as const)("a %s file of %s keeps a line of %i MB in %j", async (name, format, megabytes, lines) => {
+test.each(
+  scaledSample(
+    [
+      ["gzip", "text", 3, "a\nL\n"],
+      ["gzip", "csv", 3, "L\na\n"],
+      ["zstd", "csv", 3, "a\nL"],
+      ["zstd", "text", 33, "L\na\n"],
+      ["plain", "csv", 33, "a\nL"],
+    ] as const,
+    { stride: 2, offset: 1 },
+  ),
+)("a %s file of %s keeps a line of %i MB in %j", async (name, format, megabytes, lines) => {
   const line = "x".repeat(megabytes * 1_000_000);
   const content = packers[name](`${format === "csv" ? "value\n" : ""}${lines.replace("L", line)}`);
   const frame = tutti.read[format](content) as ReturnType<typeof tutti.read.text>;

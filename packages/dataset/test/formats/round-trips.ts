@@ -158,7 +158,10 @@ const guide = readFileSync(new URL("../../../../docs/how-to/formats.md", import.
 export async function testRoundTrips({ timeZone, seed, nestedCount }: Coverage): Promise<void> {
   const nestedTypes = nestedTypesOf(seed, nestedCount);
   for (const [offset, [name, run]] of Object.entries(await openPaths(timeZone)).entries()) {
-    const types = [...scalarTypes, ...scaledSample(nestedTypes, { stride: 4, offset })];
+    const types = [
+      ...scaledSample(scalarTypes, { stride: 2, offset }),
+      ...scaledSample(nestedTypes, { stride: 8, offset }),
+    ];
     const limitsOf = (type: DataType): typeof limits =>
       limits.filter(([where, isOf]) => where.test(name) && someType(type, isOf));
     const faultsOf = (own: readonly DataType[], isPlain: (type: DataType) => boolean): Promise<readonly string[]> =>

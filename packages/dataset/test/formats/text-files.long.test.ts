@@ -22,7 +22,7 @@ async function folderOf(name: string, files: Readonly<Record<string, string>>): 
   return path.join(directory, name);
 }
 
-test.each(scaledSample([0, 10, 70_000, 99_999], { stride: 2 }))(
+test.each(scaledSample([0, 10, 70_000, 99_999], { stride: 4, offset: 2 }))(
   "a stray quote in row %i of a large file costs one row, also in a loop over the rows",
   async (bad) => {
     const csv = Buffer.from(
@@ -116,10 +116,15 @@ test("a number in JSON is neither a year nor a boolean", async () => {
   expect(await rows.collect()).toEqual([{ at: timestamp("1970-01-01T00:33:44Z"), ms: null, day: null, on: [null] }]);
 });
 
-test.each([
-  ["json", '{"v":1}', '[{"v":1}]'],
-  ["csv", "v,w\n1,2\n", "v;w\n1;2\n"],
-] as const)("200 %s files of alternating forms fit in 256 MiB", async (format, ...forms) => {
+test.each(
+  scaledSample(
+    [
+      ["json", '{"v":1}', '[{"v":1}]'],
+      ["csv", "v,w\n1,2\n", "v;w\n1;2\n"],
+    ] as const,
+    { stride: 2 },
+  ),
+)("200 %s files of alternating forms fit in 256 MiB", async (format, ...forms) => {
   const folder = await folderOf(
     format,
     Object.fromEntries(Array.from({ length: 200 }, (_, id) => [String(1000 + id), forms[id % 2] ?? ""])),

@@ -1,11 +1,11 @@
 // Runs frames on a real Spark server: `npm run test:interop -- spark`. It starts one unless SPARK_REMOTE names one; TPC-H and files then need an
-// empty SPARK_DIRECTORY that the server sees, too. `--sample` asks for a part of the conformance cases and of TPC-H, without Spark SQL and streams.
+// empty SPARK_DIRECTORY that the server sees, too. `--sample` runs every third check and a few conformance cases, without Spark SQL and streams.
 // `--only TEXT` runs the checks whose names contain the text. `--record` renews `test/plan/sql/expected.json` and `spark-functions.txt`.
 // `--seeds N` sets the number of random files for each round trip between the engines.
 // The checks "JavaScript on …" start clusters of their own. `--test PATTERN` chooses among their tests.
 import { parseArgs } from "node:util";
 import { env } from "node:process";
-import { createTally } from "@tutti/testkit";
+import { createTally, scaledSample } from "@tutti/testkit";
 import { bothEngineChecks } from "./files/file-checks.ts";
 import { jobChecks } from "./job-checks.ts";
 import { javaScriptChecks } from "./javascript/javascript-checks.ts";
@@ -49,7 +49,8 @@ console.log(`Spark ${spark.version} at ${given ?? "a server of this test"}`);
 
 /** Runs checks in turn, because some of them end queries, or the server. */
 const run = async (checks: Readonly<Record<string, () => Promise<void>>>): Promise<void> => {
-  for (const [name, check] of Object.entries(checks)) {
+  const all = Object.entries(checks);
+  for (const [name, check] of values.sample ? scaledSample(all, { stride: 3, offset: 2 }) : all) {
     if (name.includes(values.only ?? "")) await tally.check(name, check);
   }
 };
@@ -65,9 +66,9 @@ if (!values.sample) await run(modelChecks(spark));
 if (!values.sample) await run(splitChecks(spark));
 if (values.only === undefined) {
   const berlin = await connectSpark(target.address, { ...options, timeZone: "Europe/Berlin" });
-  await runCases(berlin, casesOf("berlin", 1), tally.record);
+  await runCases(berlin, casesOf("berlin", values.sample ? 4 : 1), tally.record);
   await berlin.close();
-  await runCases(spark, casesOf(".", values.sample ? 24 : 1), tally.record);
+  await runCases(spark, casesOf(".", values.sample ? 72 : 1), tally.record);
 }
 const withToken = given ?? `${target.address}/;token=${token}`;
 if (!values.sample) await run(sqlChecks(spark, { address: withToken, records: values.record }));

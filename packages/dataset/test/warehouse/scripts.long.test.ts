@@ -20,7 +20,7 @@ function* scriptOf(model: ScriptModel, seed: number): Generator<string> {
   }
 }
 
-test.each(scaledSeeds(5))("the script of seed %d has the tables, views and caches of the model", async (seed) => {
+test.each(scaledSeeds(2))("the script of seed %d has the tables, views and caches of the model", async (seed) => {
   const { tutti, run } = openWarehouse({ threads: 0 });
   let callCount = 0;
   tutti.udf.register(

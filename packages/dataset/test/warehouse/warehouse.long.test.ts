@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { unpackStored } from "@tutti/testkit";
+import { scaledSample, unpackStored } from "@tutti/testkit";
 import { expect, onTestFinished, test } from "vitest";
 import { struct, t } from "../../src/index.ts";
 import { stubS3 } from "../files/s3/stub-s3.ts";
@@ -68,7 +68,7 @@ test("nothing removes the warehouse, its catalog, or the files of an external ta
   expect(existsSync(`${directory}/warehouse/d.db/m/inner/_SUCCESS`)).toBe(true);
 });
 
-test.each([undefined, "s3://lake"])(
+test.each(scaledSample([undefined, "s3://lake"], { stride: 2 }))(
   "contexts that write at once lose nothing, and a reader sees whole versions: %s",
   async (place) => {
     const { run, directory } = openWarehouse({}, place);

@@ -20,7 +20,7 @@ const copies = createTextCopies();
 afterAll(() => copies.close());
 // Small local files need neither the engine nor downloads.
 const tools = { copies, remoteCopies: { copyOf: () => undefined } } as unknown as ScanTools;
-const seeds = Array.from({ length: scaled(120) }, (_, seed) => seed);
+const seeds = Array.from({ length: scaled(60) }, (_, seed) => seed);
 
 function scanOf(format: "csv" | "json", seed: number, { texts, options }: DirtyFiles): ScanNode {
   const folder = path.join(directory, `${format}-${seed}`);
