@@ -1,4 +1,4 @@
-import type { OpenFile } from "../../files/read-file.ts";
+import { openReader, type OpenFile } from "../../files/read-file.ts";
 import { compressionOf, contentOf, firstFrameOf } from "./decompressed.ts";
 
 /** The first bytes of a file, decompressed. */
@@ -15,6 +15,21 @@ export async function readHead(path: string, bytesMax: number, open?: OpenFile):
     if (head?.reachesEnd === false) return head;
   }
   return await firstBytes(contentOf(path, open), bytesMax);
+}
+
+/** The flags for text, for a checksum of the header, and for a comment (RFC 1952, 2.3.1). */
+const rareGzipFlags = 0x01 | 0x02 | 0x10;
+
+/** True for a gzip file with a valid header that the engine rejects. */
+export async function hasRareGzipHeader(path: string, open: OpenFile = openReader): Promise<boolean> {
+  if (compressionOf(path) !== "gz") return false;
+  const file = await open(path);
+  try {
+    const [flags = 0] = await file.read(3, 1);
+    return (flags & rareGzipFlags) !== 0;
+  } finally {
+    await file.close();
+  }
 }
 
 export async function firstBytes(content: AsyncIterable<Buffer>, bytesMax: number): Promise<FileHead> {

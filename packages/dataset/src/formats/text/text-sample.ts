@@ -4,7 +4,7 @@ import { plainName } from "../../files/location.ts";
 import { chunkBytes, readRange } from "../../files/read-file.ts";
 import type { RemoteCopy } from "../../files/remote-copies.ts";
 import { isCompressed } from "../compression/decompressed.ts";
-import { readHead } from "../compression/file-head.ts";
+import { hasRareGzipHeader, readHead } from "../compression/file-head.ts";
 import { otherFormatError } from "../file-signature.ts";
 import { createDecoder, encodingOfFile } from "./text-encoding.ts";
 
@@ -16,6 +16,8 @@ export interface TextSample {
   readonly encoding: string;
   /** True if the file begins with a byte-order mark. */
   readonly isMarked: boolean;
+  /** True if the engine cannot read the file as it is, because of its encoding or its compression. */
+  readonly needsCopy: boolean;
 }
 
 export interface SampleOptions {
@@ -41,7 +43,8 @@ export async function readSample(
   // One request instead of one for each chunk.
   const end = Math.ceil((bytesMax + 1) / chunkBytes) * chunkBytes;
   await remote?.fetch([{ start: 0, end: Math.min(remote.version.bytes, end) }], { signal });
-  const { bytes, reachesEnd } = await readHead(path, bytesMax, remote && (() => remote.openRead(signal)));
+  const open = remote && (() => remote.openRead(signal));
+  const { bytes, reachesEnd } = await readHead(path, bytesMax, open);
   const other = otherFormatError(path, bytes);
   if (other !== undefined) throw other;
   const { encoding: used, markBytes } = encodingOfFile(path, bytes, encoding);
@@ -53,7 +56,8 @@ export async function readSample(
     used === "utf-8" && isAscii(bytes)
       ? bytes.toString("latin1")
       : createDecoder(path, used, { isTolerant: isDamage }).decode(bytes, reachesEnd);
-  return { text, reachesEnd, encoding: used, isMarked: markBytes > 0 };
+  const needsCopy = used !== "utf-8" || (await hasRareGzipHeader(path, open));
+  return { text, reachesEnd, encoding: used, isMarked: markBytes > 0, needsCopy };
 }
 
 /** Text in a single-byte code page is hardly ever valid UTF-8, unless it is ASCII. */

@@ -331,7 +331,7 @@ async function lookAt(file: ScanFile, { scan, copies, signal, isFirst, skim }: L
   const repair = isTolerant(scan) && traits.has("damaged") && form !== "newline_delimited" ? { json: form } : undefined;
   if (repair !== undefined) form = "newline_delimited";
   const needsCopy =
-    rowsAt !== undefined || encoding !== "utf-8" || sample.isMarked || hasLongNumbers || repair !== undefined;
+    rowsAt !== undefined || sample.needsCopy || sample.isMarked || hasLongNumbers || repair !== undefined;
   const quotesNumbers = hasLongNumbers ? { type, form } : undefined;
   const envelopeAdvice = rowsAt === undefined ? envelopeAdviceOf(sample) : undefined;
   const lines = rowsAt === undefined ? undefined : rowLinesOf(file, { rowsAt, encoding, signal });

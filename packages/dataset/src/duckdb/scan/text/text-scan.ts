@@ -26,7 +26,7 @@ export async function findText(
     const sample = await readSample(file, { bytesMax: sampleBytes, encoding, signal });
     const isMixed = hasMixedLineEnds(sample) || copies.traitsOf(file).has("mixedLineEnds");
     const lineEndsOutside = isMixed ? { separator: noSeparator, quote: "", escape: "" } : undefined;
-    const isReadable = sample.encoding === "utf-8" && lineEndsOutside === undefined;
+    const isReadable = !sample.needsCopy && lineEndsOutside === undefined;
     const own = isReadable
       ? file
       : { ...file, ...(await copies.copyOf(file, { encoding: sample.encoding, lineEndsOutside })) };

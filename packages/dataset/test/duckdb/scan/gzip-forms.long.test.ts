@@ -33,3 +33,19 @@ test("other data after zero bytes fails the read, until the file is cut where th
   await truncate(file, first.length);
   expect(await tutti.textFile(file).count()).toBe(2001);
 });
+
+test.each([
+  ["the text flag", 1, ""],
+  ["a comment", 16, "exported\0"],
+])("frames read a gzip file whose header has %s", async (_, flag, field) => {
+  const write = async (name: string, text: string): Promise<string> => {
+    const packed = gzipSync(text);
+    packed[3] = flag;
+    const file = path.join(directory, `${flag}-${name}.gz`);
+    await writeFile(file, Buffer.concat([packed.subarray(0, 10), Buffer.from(field), packed.subarray(10)]));
+    return file;
+  };
+  expect(await tutti.read.csv(await write("a.csv", "v,w\n1,x\n")).collect()).toEqual([{ v: 1n, w: "x" }]);
+  expect(await tutti.read.json(await write("a.json", '{"v":"x"}\n')).collect()).toEqual([{ v: "x" }]);
+  expect(await tutti.read.text(await write("a.txt", "x\n")).collect()).toEqual([{ value: "x" }]);
+});
