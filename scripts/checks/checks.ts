@@ -1,4 +1,5 @@
 import { randomInt } from "node:crypto";
+import { availableParallelism } from "node:os";
 import type { Tool } from "./install-tools.ts";
 import { newerNodeTests } from "./newer-node-tests.ts";
 import { scriptOf, suites, type Suite } from "./suites.ts";
@@ -11,10 +12,10 @@ export interface Check {
   readonly commands: readonly (readonly string[])[];
   readonly tools?: readonly Tool[];
   /**
-   * Installs, servers and most static checks leave a core idle for much of their time, so lanes run at the same time. The checks of one
-   * lane share caches, and run in turn. undefined: the check runs alone.
+   * Installs, servers, long tests and most static checks leave a core idle for much of their time, so lanes run at the same time. The
+   * checks of one lane share caches, and run in turn. undefined: the check runs alone, after all earlier ones.
    */
-  readonly lane?: "sources" | "exports" | "tarballs" | "servers";
+  readonly lane?: "sources" | "exports" | "long" | "tarballs" | "servers";
 }
 
 /** The groups of `.ci/run` without an argument. Each is a job of .github/workflows/ci.yml. */
@@ -41,6 +42,13 @@ function withoutRoot(command: readonly string[]): readonly string[] {
   const isRoot = process.platform === "linux" && process.getuid?.() === 0;
   return isRoot ? ["sh", "scripts/checks/as-user.sh", ...command] : command;
 }
+
+const fillCompileCache = ["node", "--conditions=@tutti/source", "scripts/checks/fill-compile-cache.ts"];
+
+/** Node.js has a compile cache for each user. */
+export const commandsToFillCaches: readonly (readonly string[])[] = [
+  ...new Set([fillCompileCache, withoutRoot(fillCompileCache)]),
+];
 
 /** Runs tests in another order than that of the commit, and properties with a new seed. A failure shows the command. */
 function inNewOrder(name: string): readonly string[] {
@@ -84,10 +92,16 @@ export function listChecks({ isShort }: { readonly isShort: boolean }): readonly
       tools: ["micromamba"],
       lane: "sources",
     },
-    { name: "long", group: "long", commands: [withoutRoot(script("test:long"))], tools: longTools },
-    { name: "start", group: "packages", commands: [script("start")] },
-    // It also packs the tarballs, which both lanes of the samples need.
+    // It also packs the tarballs, which two lanes need. The build writes into the checkout, so nothing runs beside it.
     { name: "loading", group: "samples", commands: [["node", "e2e/installed/check-start.ts"]] },
+    {
+      name: "long",
+      group: "long",
+      commands: [withoutRoot(script("test:long", `--maxWorkers=${availableParallelism() + 2}`))],
+      tools: longTools,
+      lane: "long",
+    },
+    { name: "start", group: "packages", commands: [script("start")], lane: "tarballs" },
     { name: "tarballs", group: "packages", commands: [script("check:packages")], lane: "tarballs" },
     { name: "doctest", group: "packages", commands: [script("doctest")], lane: "tarballs" },
     ...samples,

@@ -2,7 +2,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
-import { defaultGroups, listChecks, nightlyGroups, type Check } from "./checks.ts";
+import { commandsToFillCaches, defaultGroups, listChecks, nightlyGroups, type Check } from "./checks.ts";
 import { commandsToInstall, manualInstallations } from "./install-tools.ts";
 
 /** Ends a command that hangs. */
@@ -43,6 +43,8 @@ if (unknown !== undefined) {
   }
 }
 
+type Step = Pick<Check, "name" | "lane" | "commands">;
+
 interface Result {
   readonly name: string;
   readonly seconds: number;
@@ -54,8 +56,8 @@ async function runAll(): Promise<void> {
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => process.exit(1));
   const results: Result[] = [];
   // If a source does not load, its tests report that.
-  await runCommand(["node", "--conditions=@tutti/source", "scripts/checks/fill-compile-cache.ts"]);
-  const run = async (check: Check): Promise<void> => {
+  await Promise.all(commandsToFillCaches.map((command) => runCommand(command)));
+  const run = async (check: Step): Promise<void> => {
     console.log(`── ${check.name}`);
     const startedMs = performance.now();
     const failure = await runCheck(check);
@@ -63,6 +65,9 @@ async function runAll(): Promise<void> {
     console.log(`── ${describe(result)}`);
     results.push(result);
   };
+  // Two lanes could not use apt-get at the same time.
+  const installation = commandsToInstall(chosen.flatMap(({ tools = [] }) => tools));
+  if (installation.length > 0) await run({ name: "tools", commands: installation });
   const lanes: Record<string, Promise<void>> = {};
   for (const check of chosen) {
     if (check.lane === undefined) await Promise.all(Object.values(lanes)).then(() => run(check));
@@ -89,8 +94,8 @@ function describe({ name, seconds, failure }: Result): string {
   return `${name}: ${failure === undefined ? "passed" : "FAILED"} in ${seconds} s`;
 }
 
-async function runCheck({ name, lane, tools = [], commands }: Check): Promise<string | undefined> {
-  for (const command of [...commandsToInstall(tools), ...commands]) {
+async function runCheck({ name, lane, commands }: Step): Promise<string | undefined> {
+  for (const command of commands) {
     const failure = await runCommand(command, lane && `[${name}] `);
     if (failure !== undefined) return `${failure}\nTo repeat it: ${command.join(" ")}`;
   }

@@ -34,7 +34,7 @@ export const suites: readonly Suite[] = [
     about: "the same programs with old and new Kafka clients, and random requests, on our server and on Apache Kafka",
     program: "packages/topics/test/clients/main.ts",
     tools: [...java, "venv", "go"],
-    sample: "--only java,kafkajs,librdkafka,compacted,requests --requests 500",
+    sample: "--only java,kafkajs,requests --requests 300",
     nightly: "--spark --requests 20000",
     short: "--spark --only spark",
   },
@@ -133,7 +133,7 @@ export const suites: readonly Suite[] = [
     about: "reads, writes and streams on PostgreSQL beside other clients, with kills and restarts",
     program: "packages/connectors/test/postgres/main.ts",
     tools: ["micromamba", "openssl", "pgbouncer"],
-    sample: "--only store,cuts,types,reads,writes,columns,partitions,versions --conditions 100",
+    sample: "--only cuts,types,reads,writes --conditions 20",
     nightly: "",
   },
   {
