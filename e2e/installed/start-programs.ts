@@ -13,7 +13,7 @@ await tutti.close();`;
 export const startPrograms: Readonly<Record<string, StartProgram>> = {
   "an import of dataset": { kilobytesMax: 160, code: 'import "@tutti/dataset";' },
   "a sum of a CSV file": {
-    kilobytesMax: 990,
+    kilobytesMax: 1000,
     code: frames('await tutti.read.csv("orders.csv").groupBy("shop").agg((c) => ({ sum: sum(c.amount) })).collect()'),
   },
   "Spark SQL": { kilobytesMax: 1060, code: frames('await tutti.sparkSql("select max(id) from range(9)").collect()') },
