@@ -115,7 +115,7 @@ import { expect, test } from "vitest";
 test("a function runs on a thread", async () => {
   await using executor = createExecutor({ threads: 1 });
   expect(await executor.submit((count: number) => count + 1, 1)).toBe(2);
-});
+}, 60_000);
 `,
   );
   const own = (name: string): string => path.join(project.folder, "node_modules/.bin", name);

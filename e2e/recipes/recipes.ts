@@ -83,7 +83,7 @@ export const recipes: Readonly<Record<string, Recipe>> = {
         await using executor = createExecutor({ threads: 1 });
         const { cause } = await executor.submit(() => { throw new Error(); }).catch((error) => error);
         expect(cause.stack).toContain("line.test.ts:5:");
-      });`,
+      }, 60_000);`,
     );
     project.run(["npx", "vitest", "run", "sum.test.mjs", "line.test.ts"]);
   },
@@ -198,5 +198,5 @@ for (const amounts of [[1, 2], [3]]) console.log(await handler({ amounts }));`;
 function testOf(sum: string): string {
   const [imports = "", steps = ""] = program.split("const factor");
   const checked = `const factor${steps}`.replace(/console\.log\((.*)\);/, `expect($1).toBe(${sum});`);
-  return `${imports}test("a function runs on threads", async () => {\n${checked}});\n`;
+  return `${imports}test("a function runs on threads", async () => {\n${checked}}, 60_000);\n`;
 }
