@@ -315,6 +315,7 @@ const evidence: Readonly<Record<string, readonly [Evidence, ...Evidence[]]>> = {
     coord("options", "the index that Array.map passes"),
   ],
   "A `Stat` can be": [coord("lent-options", "a Stat gives a write its expected version")],
+  "`setAcl` takes its": [coord("lent-options", "a Stat gives setAcl the version of the ACL")],
   "A lease or a tick can be": [coord("lent-options", "a lease gives a call its signal, and its")],
   "So can a copy with": [coord("lent-options", "also as a copy with further options")],
   "A record that was read": [topics("options.long", "a record that was read can be sent")],
