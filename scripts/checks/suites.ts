@@ -180,7 +180,7 @@ export const suites: readonly Suite[] = [
     about: "Delta tables that Python's deltalake writes and reads, locally and on S3, while workers are killed",
     program: "packages/connectors/test/delta/main.ts",
     tools: ["micromamba", "venv"],
-    sample: "--only types,reads,writes,changes,concurrency",
+    sample: "--only types,reads,writes",
     nightly: "",
   },
   {

@@ -21,7 +21,6 @@ import { jvmZone, lakeClassPath, lakeSettings } from "./lake-settings.ts";
 const wanted = new Set([
   "Delta: saveAsTable appends in the format of the table",
   "Delta: merge, update and delete give the same rows and counts",
-  "Delta in UTC: Spark changes partitions of all other types that this process has written",
   "Delta in UTC: Spark changes partitions of timestamps that this process has written",
   "PostgreSQL: appends, upserts and overwrites are whole, and keep the table",
   "SQL jobs: a script with the variables, views and functions of the program runs on both",

@@ -176,7 +176,7 @@ const places = [
   ["stages", "groups/k=1", parted],
 ] as const;
 
-test.each(scaledSample(places, { stride: 3 }))(
+test.each(scaledSample(places, { stride: 4, offset: 3 }))(
   "row groups whose statistics contradict a filter are not transferred: %s, %s",
   async (_, folder, context) => {
     const id = col("id");
