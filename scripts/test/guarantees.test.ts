@@ -235,6 +235,8 @@ const evidence: Readonly<Record<string, readonly [Evidence, ...Evidence[]]>> = {
     runtime("shipping/project/lost-state.long", "each kind of lost state fails its call or warns once"),
   ],
   "A call that times out, exits or fills the heap": [runtime("calls/bad-calls.long", "a call that %s fails alone")],
+  "A [late item](late-work.md) of a map": [runtime("calls/late-calls.long", "late work fails alone %s, with seed %i")],
+  "If it only awaits": [runtime("calls/late-calls.long", "late work fails alone %s, with seed %i")],
   "If a task runs more than once": [
     killedWorker,
     killedWriter,

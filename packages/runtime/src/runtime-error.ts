@@ -14,8 +14,8 @@ import { isError, withoutCode } from "@tutti/stdx";
  *   master's address and secret.
  * - `canceled`: A signal was aborted. `@tutti/coord` and `@tutti/topics` call this `aborted`. Remedy: Ignore the error
  *   if the program meant to cancel.
- * - `timeout`: A time limit has passed. Remedy: Raise `timeoutMs`. It includes the time in the queue, and
- *   `runTimeoutMs` does not.
+ * - `timeout`: A time limit has passed. Remedy: Raise `timeoutMs`. For a single call, it includes the time in the
+ *   queue, and `runTimeoutMs` does not.
  * - `queue-full`: Too many calls wait, or too many stopped functions with native addons have not returned. Remedy:
  *   Await some of them or `waitForCapacity`, or use `map`.
  * - `executor-closed`: The executor was closed before or during the call. Remedy: Await all calls before `close`.

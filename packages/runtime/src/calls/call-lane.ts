@@ -54,6 +54,8 @@ export interface RunningBatch {
   readonly end: Promise<BatchEnd>;
   /** Ends the worker, if that is possible. `waitingCodes` returns the functions of the calls that wait for a worker. */
   readonly abandon: (waitingCodes: () => readonly unknown[]) => void;
+  /** Resolves when the functions of an abandoned batch have returned. undefined: `abandon` ends them. */
+  readonly untilReturned?: () => Promise<unknown>;
 }
 
 /** Connects calls to workers. The lane decides in which form it sends functions. */

@@ -17,6 +17,10 @@ export type CallNote<Answer = SentAnswer> =
   | { readonly kind: "waiting"; readonly index: number }
   /** The function is about to be called. */
   | { readonly kind: "started"; readonly index: number }
+  /** Another batch has begun or ceased to block the thread that this batch shares. */
+  | { readonly kind: "held"; readonly isHeld: boolean }
+  /** The thread that this batch was to share has ended, and none of its calls has started. */
+  | { readonly kind: "unstarted" }
   | ({ readonly kind: "progress"; readonly index: number } & Packed);
 
 /** A batch that takes this long has a slow call. The other calls must not wait for it. */
@@ -27,6 +31,11 @@ export interface WantedNotes {
   readonly wantsStart?: boolean | undefined;
   readonly wantsWaiting?: boolean | undefined;
   readonly wantsProgress?: boolean | undefined;
+}
+
+/** True if the calls of a batch may share their thread, and have a time limit. Such a batch gets the note `held`. */
+export function canBeHeld([first]: readonly WantedNotes[]): boolean {
+  return first?.wantsStart === true && first.wantsWaiting === true;
 }
 
 type Report = (value: unknown) => void;

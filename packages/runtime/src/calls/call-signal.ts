@@ -53,8 +53,8 @@ export const runningCalls: RunningCalls = ((globalThis as Record<symbol, Running
 /**
  * Returns the signal of the running call, inside a function of `submit` or `map`. It is aborted when the call is
  * canceled or times out, and its reason has the code of the caller's error. The function then has a second to clean up
- * and return, before its thread is ended. On a thread, `aborted` and `throwIfAborted()` also work in a loop that never
- * awaits. Outside a call, the signal is never aborted.
+ * and return, before its thread may be ended. On a thread, `aborted` and `throwIfAborted()` also work in a loop that
+ * never awaits. Outside a call, the signal is never aborted.
  *
  * ```ts
  * import { setTimeout } from "node:timers/promises";

@@ -8,10 +8,9 @@ import type { AnyFunction } from "../core/job.ts";
 import { RuntimeError } from "../runtime-error.ts";
 import type { TakenArguments } from "./call-arguments.ts";
 import type { CallLane } from "./call-lane.ts";
-import type { CallEnd, CallLoop, NewCall, StartedCall } from "./call-loop.ts";
+import type { CallLoop, StartedCall } from "./call-loop.ts";
 import { isThenable } from "./call-notes.ts";
 import { followSignals } from "./follow-signals.ts";
-import { ItemDeadlines } from "./item-deadlines.ts";
 import { eachOutcome, errorOfItem, mapItems, type Items, type OpenMap } from "./map-items.ts";
 import { transfersOf, withTransfersOf } from "./moved.ts";
 import type { CallOptions, MapOptions, Submitter } from "./submitter.ts";
@@ -81,13 +80,6 @@ export function createSubmitter<Code>(
     }
     return await endOf(started, options);
   };
-  const addWithin = (deadlines: ItemDeadlines, call: NewCall<Code>, own: CallOptions, end: CallEnd): number => {
-    const onStart = (): void => deadlines.change(deadline, "started");
-    const onEnd = (): void => deadlines.change(deadline, "ended");
-    const id = loop.add({ ...call, onStart, onEnd }, own, end);
-    const deadline = deadlines.add((error) => loop.cancel(id, error));
-    return id;
-  };
   // It is not `async`, because the collector would have to move the frame of each waiting call.
   const submit: Submitter["submit"] = (fn, ...args) => {
     let code: Code | undefined;
@@ -104,7 +96,6 @@ export function createSubmitter<Code>(
   const openMap = (items: Items, fn: AnyFunction, mapOptions: MapOptions, copiesEarly: boolean): OpenMap => {
     const own = { ...options, ...mapOptions };
     const overlapGroup = mapOptions.concurrency === undefined ? undefined : own;
-    const deadlines = own.timeoutMs === undefined ? undefined : new ItemDeadlines(own.timeoutMs, lane.slotCount);
     const listed = isCollection(items) ? [...items] : undefined;
     const code = accept(fn, undefined, listed?.length);
     const early: (TakenArguments | undefined)[] = [];
@@ -126,12 +117,13 @@ export function createSubmitter<Code>(
       items: listed ?? items,
       context,
       signal: own.signal,
+      timeoutMs: own.timeoutMs ?? own.runTimeoutMs,
       onProgress: mapOptions.onProgress,
       inFlightMax: mapOptions.concurrency ?? lane.slotCount() * (copiesEarly && listed ? copiedItemsAhead : itemsAhead),
       start: (item, index, end) => {
-        const call = { code, taken: early[index] ?? loop.arguments.take([item, index]), index, overlapGroup, context };
+        const taken = early[index] ?? loop.arguments.take([item, index]);
         if (index < early.length) early[index] = undefined;
-        return deadlines === undefined ? loop.add(call, own, end) : addWithin(deadlines, call, own, end);
+        return loop.add({ code, taken, index, isItem: true, overlapGroup, context }, own, end);
       },
       cancel: (id, error) => loop.cancel(id, error),
       [Symbol.dispose]: dispose,

@@ -49,9 +49,10 @@ export function createInProcessCalls(
       // Code that runs in this thread cannot be ended from it, but later calls need not wait for it.
       const abandon = (): void => reject(new RuntimeError("canceled", "the call was canceled"));
       const wanted = [...batch];
+      let running: Promise<void> = Promise.resolve();
       const end = state.run(batch, () => {
         if (wanted.length === 0) abandon();
-        else runBatch(wanted, start, { state, times }).then(resolve, reject);
+        else running = runBatch(wanted, start, { state, times }).then(resolve, reject);
         return promise;
       });
       // The batch may be abandoned while the setup modules load.
@@ -61,7 +62,7 @@ export function createInProcessCalls(
         wanted.length = 0;
         state.release(batch);
       };
-      return { end, abandon, onCanceled };
+      return { end, abandon, onCanceled, untilReturned: () => running };
     },
   };
 }

@@ -1,8 +1,8 @@
 import type { AsyncResource } from "node:async_hooks";
 import { inspect } from "node:util";
-import { ownDetailsOf, withDetails } from "@tutti/stdx";
+import { ownDetailsOf, startDeadline, withDetails } from "@tutti/stdx";
 import { RuntimeError } from "../runtime-error.ts";
-import type { CallEnd } from "./call-loop.ts";
+import type { CallEnd, LateCalls } from "./call-loop.ts";
 import { isThenable } from "./call-notes.ts";
 import { followSignals } from "./follow-signals.ts";
 import type { ItemOutcome, MapProgress } from "./submitter.ts";
@@ -19,6 +19,8 @@ export interface OpenMap extends Disposable {
   readonly start: (item: unknown, index: number, end: CallEnd) => number;
   readonly cancel: (id: number, error: RuntimeError) => void;
   readonly inFlightMax: number;
+  /** The time limit of an item. */
+  readonly timeoutMs: number | undefined;
   readonly signal?: AbortSignal | undefined;
   readonly onProgress?: ((progress: MapProgress) => void) | undefined;
 }
@@ -33,11 +35,13 @@ const quietAfterMs = 1_000;
 class ItemCall implements CallEnd {
   /** undefined: it has not started, or has ended. */
   id: number | undefined;
+  readonly late: LateCalls;
   readonly #item: unknown;
   readonly #index: number;
   readonly #onEnd: (outcome: Outcome) => void;
 
-  constructor(item: unknown, index: number, onEnd: (outcome: Outcome) => void) {
+  constructor(item: unknown, index: number, onEnd: (outcome: Outcome) => void, late: LateCalls) {
+    this.late = late;
     this.#item = item;
     this.#index = index;
     this.#onEnd = onEnd;
@@ -54,7 +58,7 @@ class ItemCall implements CallEnd {
   }
 }
 
-/** Starts a call for each item, and reports each outcome. An item is in flight until it is released. */
+/** Starts a call for each item, and reports each outcome. An item is in flight until it is released. A late item also takes room until its function has ended. */
 class MapRun {
   readonly #plan: OpenMap;
   readonly #onOutcome: (outcome: Outcome) => void;
@@ -64,6 +68,9 @@ class MapRun {
   readonly #arrived: Outcome[] = [];
   readonly #ended = Promise.withResolvers<void>();
   #inFlightCount = 0;
+  /** Number of failed items whose functions still run, and of those among them that nothing can end. */
+  #lateCount = 0;
+  #abandonedCount = 0;
   #doneCount = 0;
   #totalCount = 0;
   #failure: { readonly error: unknown } | undefined;
@@ -128,17 +135,48 @@ class MapRun {
       }
     } catch (thrown) {
       this.#isReading = false;
-      if (drains) await this.#untilFewerThan(1);
+      if (drains) await this.#untilReleased();
       throw thrown;
     }
     this.#isReading = false;
-    await this.#untilFewerThan(1);
+    await this.#untilReleased();
   }
 
-  async #untilFewerThan(count: number): Promise<void> {
-    while (this.#inFlightCount >= count && this.#failure === undefined) {
+  async #untilReleased(): Promise<void> {
+    while (this.#inFlightCount > 0 && this.#failure === undefined) {
       this.#change = Promise.withResolvers<void>();
       await this.#change.promise;
+    }
+    if (this.#failure !== undefined) throw this.#failure.error;
+  }
+
+  readonly #late: LateCalls = {
+    add: () => void (this.#lateCount += 1),
+    abandon: () => {
+      this.#abandonedCount += 1;
+      this.#change?.resolve();
+    },
+    remove: (wasAbandoned) => {
+      this.#lateCount -= 1;
+      if (wasAbandoned) this.#abandonedCount -= 1;
+      this.#change?.resolve();
+    },
+  };
+
+  #isFull(): boolean {
+    return this.#inFlightCount + this.#lateCount >= this.#plan.inFlightMax;
+  }
+
+  /** Rejects if abandoned functions take all the room for another timeout. */
+  async #untilRoom(): Promise<void> {
+    const { inFlightMax, timeoutMs = 0 } = this.#plan;
+    while (this.#isFull() && this.#failure === undefined) {
+      const change = Promise.withResolvers<void>();
+      this.#change = change;
+      const isStuck = this.#abandonedCount >= inFlightMax;
+      const cancel = isStuck ? startDeadline(timeoutMs, () => change.reject(stuckError(inFlightMax))) : undefined;
+      await change.promise;
+      cancel?.();
     }
     if (this.#failure !== undefined) throw this.#failure.error;
   }
@@ -147,12 +185,11 @@ class MapRun {
   #offer(item: unknown, index: number): Promise<void> | undefined {
     this.#isReading = false;
     const { inFlightMax } = this.#plan;
-    if (this.#inFlightCount >= inFlightMax)
-      return this.#untilFewerThan(inFlightMax).then(() => this.#offer(item, index));
+    if (this.#isFull()) return this.#untilRoom().then(() => this.#offer(item, index));
     if (this.#failure !== undefined) throw this.#failure.error;
     this.#totalCount = Math.max(this.#totalCount, index + 1);
     this.#inFlightCount += 1;
-    const call = new ItemCall(item, index, this.#receive);
+    const call = new ItemCall(item, index, this.#receive, this.#late);
     try {
       call.id = this.#plan.start(item, index, call);
     } catch (thrown) {
@@ -185,6 +222,14 @@ class MapRun {
       this.end(thrown);
     }
   };
+}
+
+function stuckError(concurrency: number): RuntimeError {
+  return new RuntimeError(
+    "timeout",
+    `the map cannot continue, because late items that do not return take its whole concurrency of ${concurrency}; ` +
+      "pass callSignal() to what the function awaits, or use threads, which can be ended",
+  );
 }
 
 /** Returns an error that names its item. Throws the errors that would fail all further items, too. */

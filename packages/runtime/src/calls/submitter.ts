@@ -2,22 +2,24 @@
 export interface CallOptions {
   /**
    * Aborting ends the calls with `canceled`, at once. Waiting calls never start. A running function sees it in
-   * `callSignal()`. It has a second to return, and its thread is ended then.
+   * `callSignal()`. It has a second to return, and its thread is ended once no other call can finish there.
    *
    * A `map` that ends early closes its source, and waits up to a second for a read that is in progress.
    */
   readonly signal?: AbortSignal | undefined;
   /**
-   * A call fails with `timeout` if it takes longer, including its time in the queue. An item of `map` is not charged
-   * for waiting behind the other items. Calls with a limit below 200 are not sent in batches. Default: no limit.
+   * A call fails with `timeout` if it takes longer, including its time in the queue. For an item of a map, it is the same
+   * as `runTimeoutMs`; to limit a whole map, use `signal`. Calls with a limit below 200 are not sent in batches.
+   * Default: no limit.
    *
    * The wait for promises among the arguments does not count.
    */
   readonly timeoutMs?: number | undefined;
   /**
    * A call fails with `timeout` if its function runs longer in one attempt. The queue, the start of a thread and the
-   * import of modules do not count. With `threads: 0`, it ends only a function that awaits. Calls with this option are
-   * not sent in batches. Default: no limit. workerpool: `timeout`.
+   * import of modules do not count, nor does the time in which another item blocks the thread. With `threads: 0`, it
+   * ends only a function that awaits. Calls of `submit` with this option are not sent in batches. Default: no limit.
+   * workerpool: `timeout`.
    */
   readonly runTimeoutMs?: number | undefined;
   /** How often a call is repeated if its function throws. Default: 0. */
@@ -48,7 +50,8 @@ export interface TaskProgressSource {
 export interface MapOptions extends CallOptions {
   /**
    * Maximum number of items in progress. While a call waits for I/O, its thread starts the next one, so this may exceed
-   * the number of threads. Default: each thread runs one call at a time.
+   * the number of threads. An item that has timed out counts until its function or its thread has ended. Default: each
+   * thread runs one call at a time.
    */
   readonly concurrency?: number;
   /** Called after each item. */
@@ -114,6 +117,7 @@ export interface Submitter {
    * @param fn The function. It may be asynchronous.
    * @param options Concurrency, progress, retries and limits.
    * @throws `canceled`, `executor-closed`, `no-workers` or the error of the source, after the complete outcomes.
+   *   In process, also `timeout` if late items that do not return take the whole `concurrency`.
    * @example
    * const ends: string[] = [];
    * for await (const one of executor.mapEach(["1", "{"], (text) => JSON.parse(text))) ends[one.index] = one.status;

@@ -32,8 +32,6 @@ export interface QueuedCall {
   readonly overlapGroup?: object | undefined;
   /** True if the call needs a batch of its own. */
   readonly isAlone?: boolean | undefined;
-  /** True if a repeated call keeps its place, instead of going to the back of the queue. */
-  readonly keepsPlace?: boolean | undefined;
 }
 
 /** Calls that run on one worker, one after the other. */
@@ -124,7 +122,7 @@ export function createCallQueue({ slotCount, callsMax }: CallQueueOptions): Call
   };
 
   return {
-    add({ id, attemptsMax, retriesMax, overlapGroup, isAlone, keepsPlace }) {
+    add({ id, attemptsMax, retriesMax, overlapGroup, isAlone }) {
       if (states.size >= callsMax) return false;
       // Removed calls are skipped when their turn comes. This keeps them from piling up if no turn comes.
       if (waiting.length - head > 2 * states.size + batchCallsMax) {
@@ -137,7 +135,6 @@ export function createCallQueue({ slotCount, callsMax }: CallQueueOptions): Call
         retriesMax,
         overlapGroup,
         isAlone,
-        keepsPlace,
         attempt: 0,
         retryCount: 0,
         lossCount: 0,
@@ -188,6 +185,7 @@ export function createCallQueue({ slotCount, callsMax }: CallQueueOptions): Call
       for (const { id } of calls) if (states.has(id)) states.get(id)!.isAlone = true;
     },
     finished({ calls }, ranMs) {
+      if (calls.length === 0) return;
       const lastMs = ranMs / calls.length;
       meanMs = meanMs === undefined ? lastMs : meanMs + lastBatchShare * (lastMs - meanMs);
     },
@@ -200,7 +198,7 @@ export function createCallQueue({ slotCount, callsMax }: CallQueueOptions): Call
         states.delete(id);
         return "failed";
       }
-      (state.keepsPlace === true ? returned : waiting).push(id);
+      waiting.push(id);
       return "again";
     },
     lost(id) {

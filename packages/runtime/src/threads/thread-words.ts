@@ -36,8 +36,17 @@ export const abortsWord = 9;
 /** Position of the length of the output that the parent has not printed yet. */
 export const outputWord = 10;
 
+/** Position of the id of the last batch of calls that the thread has begun. */
+export const begunBatchWord = 11;
+
+/** Position of the id of the batch whose code is executing, if its calls share the thread under a time limit, or 0. */
+export const runningBatchWord = 12;
+
+/** Position of the `sharedNowMs` of a recent turn of the event loop, while such calls run. */
+export const turnedAtWord = 13;
+
 export function createThreadWords(): ThreadWords {
-  return new Int32Array(new SharedArrayBuffer(11 * Int32Array.BYTES_PER_ELEMENT));
+  return new Int32Array(new SharedArrayBuffer(14 * Int32Array.BYTES_PER_ELEMENT));
 }
 
 /** A distinct name, because user code may set `workerData`, too. */

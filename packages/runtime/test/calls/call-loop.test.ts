@@ -2,6 +2,7 @@ import { EventEmitter } from "eventemitter3";
 import { expect, test } from "vitest";
 import type { CallLane } from "../../src/calls/call-lane.ts";
 import { CallLoop } from "../../src/calls/call-loop.ts";
+import { createSubmitter } from "../../src/calls/create-submitter.ts";
 
 test.each([
   [{}, [2]],
@@ -26,4 +27,21 @@ test.each([
   sizes.length = 0;
   await Promise.all([loop.start(call, options).result, loop.start(call, options).result]);
   expect(sizes).toEqual(expected);
+});
+
+test.for(["timeoutMs", "runTimeoutMs"])("items with %s go in batches, with one note of a start", async (option) => {
+  const batches: (boolean | undefined)[][] = [];
+  const lane: CallLane<object> = {
+    isSerialized: false,
+    slotCount: () => 1,
+    prepare: (fn) => fn,
+    forget: () => undefined,
+    run(batch) {
+      batches.push(batch.map(({ wantsStart }) => wantsStart));
+      const answers = batch.map(() => ({ kind: "value", value: 0 }) as const);
+      return { end: Promise.resolve({ answers, ranMs: 0 }), abandon: () => undefined };
+    },
+  };
+  await createSubmitter(lane, new CallLoop(lane, new EventEmitter())).map([1, 2, 3, 4], String, { [option]: 60_000 });
+  expect(batches).toEqual([[true], [true, false, false]]);
 });

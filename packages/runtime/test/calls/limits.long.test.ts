@@ -50,10 +50,31 @@ test.for([{}, { concurrency: 50 }, { retriesMax: 1 }])(
   },
 );
 
-test("an item of a map times out while other work holds all threads", async () => {
+test("an item of a map is not charged for waiting behind other callers", async () => {
   const executor = executorWith({ threads: 1 });
-  void codeOf(executor.submit(() => new Promise(() => {})));
-  expect(await codeOf(executor.map([1, 2], (item) => item, { timeoutMs: 300 }))).toBe("timeout");
+  const words = sharedWords();
+  fakeDeadlines();
+  const first = executor.submit((shared) => void Atomics.wait(shared, 0, 0), words);
+  const mapped = executor.map([1, 2], (item) => item, { timeoutMs: 300 });
+  await vi.advanceTimersByTimeAsync(60_000);
+  Atomics.store(words, 0, 1);
+  Atomics.notify(words, 0);
+  expect(await Promise.all([first, mapped])).toEqual([undefined, [1, 2]]);
+});
+
+test("in process, a map stops if late items that never return take its whole concurrency", async () => {
+  fakeDeadlines();
+  const hang = (): Promise<never> => new Promise(() => {});
+  const failed: number[] = [];
+  const loop = async (): Promise<void> => {
+    for await (const one of executorWith({ threads: 0 }).mapEach([1, 2, 3], hang, { concurrency: 2, timeoutMs: 500 }))
+      failed.push(one.item);
+  };
+  let error: unknown;
+  loop().catch((thrown: unknown) => (error = thrown));
+  while (error === undefined) await Promise.all([vi.advanceTimersByTimeAsync(100), setImmediate()]);
+  expect(failed).toEqual([1, 2]);
+  expect((error as RuntimeError).message).toMatch(/\[timeout\].*whole concurrency of 2/);
 });
 
 test("a thread that imports a module for long outlives a call that timed out, which never starts", async () => {

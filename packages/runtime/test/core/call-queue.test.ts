@@ -161,14 +161,11 @@ test("the calls of a separated batch run one by one", () => {
   expect([idsOf(queue.next()), idsOf(queue.next())]).toEqual([[0], [2]]);
 });
 
-test.each([
-  [true, 0],
-  [false, 1],
-])("after a failure with keepsPlace: %s, call %i is next", (keepsPlace, id) => {
-  const queue = measuredQueue([], [{ keepsPlace, retriesMax: 1 }, {}]);
+test("a call that is repeated after a failure goes to the back of the queue", () => {
+  const queue = measuredQueue([], [{ retriesMax: 1 }, {}]);
   queue.next();
   queue.failed(0);
-  expect(idsOf(queue.next())).toEqual([id]);
+  expect(idsOf(queue.next())).toEqual([1]);
 });
 
 test("waiting calls keep their order while a thousand others are added and removed", () => {

@@ -1,6 +1,6 @@
 // The part of a task thread that runs batches of calls.
 import { errorOfAbort, type CallAbort } from "../../calls/batch-aborts.ts";
-import { callWithNotes, isThenable, type CallNote } from "../../calls/call-notes.ts";
+import { callWithNotes, canBeHeld, isThenable, type CallNote } from "../../calls/call-notes.ts";
 import { CallStop, runningCalls } from "../../calls/call-signal.ts";
 import { CallTimes } from "../../calls/call-times.ts";
 import { nestedMoveWarning, transfersOf, withTransfersOf } from "../../calls/moved.ts";
@@ -21,8 +21,9 @@ import { awakeRanMsMax, type ThreadChannel } from "../thread-channel.ts";
 import type { ThreadLink } from "../thread-link.ts";
 import type { CallsMessage, FromThread, SentCall, ToThread } from "../thread-messages.ts";
 import type { SentAnswer } from "../../calls/call-notes.ts";
-import { functionsWord, type ThreadWords } from "../thread-words.ts";
+import { begunBatchWord, functionsWord, type ThreadWords } from "../thread-words.ts";
 import { throwIfEnding } from "../user-addons.ts";
+import { RunningMarker } from "./running-marker.ts";
 
 /** Returns a list with the function of a call. */
 export type MakeFunction = (variables: CapturedValues | undefined) => readonly AnyFunction[];
@@ -33,6 +34,8 @@ type ReadyAnswer =
 
 /** A batch in progress. */
 interface Batch {
+  readonly id: number;
+  readonly isMarked: boolean;
   readonly send: (note: CallNote) => void;
   /** True if the size of its results is limited. */
   readonly isMeasured: boolean;
@@ -50,6 +53,7 @@ export class CallRunner {
   readonly #channel: ThreadChannel<FromThread, ToThread>;
   readonly #words: ThreadWords;
   readonly #aborts: AbortReceiver;
+  readonly #marker: RunningMarker;
   readonly #rules: TravelRules;
   readonly #times: CallTimes | undefined;
   readonly #board = AnswerBoard.ofThisThread();
@@ -58,23 +62,31 @@ export class CallRunner {
     this.#channel = channel;
     this.#words = words;
     this.#aborts = new AbortReceiver(link.abortPort, words);
+    this.#marker = new RunningMarker(words);
     this.#times = link.times && new CallTimes(link.times);
     this.#rules = { isSerialized: true, staysInProcess: link.isInDriver };
   }
 
   async run({ id, calls, resultBytesMax, usesBoard, lastStarted }: CallsMessage): Promise<void> {
+    // This precedes `throwIfEnding`, so the parent knows which batches of an ending thread will never start.
+    Atomics.store(this.#words, begunBatchWord, id);
     const channel = this.#channel;
     const startedAtMs = performance.now();
     const started = usesBoard ? this.#board.lastStarted : lastStarted;
-    const { sentCount } = channel;
+    let { sentCount } = channel;
     const seen = new Set<object>();
     let resultBytes = 0;
     let hasWaited = false;
     const send = (note: CallNote): void => {
       hasWaited ||= note.kind === "waiting";
+      const earlierCount = channel.sentCount;
       channel.post(withBuffers({ kind: "note", id, note } satisfies FromThread, [note]));
+      // Answers on the board may overtake this note.
+      if (note.kind === "started") sentCount += channel.sentCount - earlierCount;
     };
     const batch: Batch = {
+      id,
+      isMarked: canBeHeld(calls),
       send,
       isMeasured: resultBytesMax !== undefined,
       hasSeveral: calls.length > 1,
@@ -129,7 +141,7 @@ export class CallRunner {
         const args = call.isShared === true && batch.hasSeveral ? copyArguments(sent) : sent;
         const run = (): unknown => callWithNotes(() => fn(...args), call, { index, send: batch.send });
         if (call.wantsWaiting !== true) runningCalls.alone = stop;
-        const result = call.wantsWaiting === true ? runningCalls.shared.run(stop, run) : run();
+        const result = call.wantsWaiting === true ? this.#runShared(run, stop, batch) : run();
         value = isThenable(result) ? await result : result;
       } finally {
         recordRun?.();
@@ -146,6 +158,11 @@ export class CallRunner {
     } catch (thrown) {
       return { kind: "error", error: portError(thrown) };
     }
+  }
+
+  #runShared(run: () => unknown, stop: CallStop, { id, isMarked }: Batch): unknown {
+    const inContext = (): unknown => runningCalls.shared.run(stop, run);
+    return isMarked ? this.#marker.run(id, stop, inContext) : inContext();
   }
 
   /** Sends an answer, or the reason why it cannot be cloned. */

@@ -3,7 +3,7 @@ import { Worker, type MessagePort, type WorkerOptions } from "node:worker_thread
 import { messageOf } from "@tutti/stdx";
 import type { CapturedBroadcast } from "../../broadcast/broadcast.ts";
 import type { BatchAborts, CallAbort } from "../../calls/batch-aborts.ts";
-import type { CallNote } from "../../calls/call-notes.ts";
+import { canBeHeld, type CallNote } from "../../calls/call-notes.ts";
 import type { CallTimes } from "../../calls/call-times.ts";
 import { unreadable } from "../../codec/serialized-values.ts";
 import { heapExceeded } from "../../jobs/job-errors.ts";
@@ -29,6 +29,7 @@ import type {
 } from "../thread-messages.ts";
 import { longBatch, expandAnswer, shortenBatch, type ShortAnswer, type ShortBatch } from "../thread-messages.ts";
 import {
+  begunBatchWord,
   callsWord,
   createThreadWords,
   endingWord,
@@ -41,6 +42,7 @@ import { awakeRanMsMax, createMailboxes, ThreadChannel } from "../thread-channel
 import { createThreadLink } from "../thread-link.ts";
 import { printOutput } from "../thread-output.ts";
 import { BatchWatch } from "./batch-watch.ts";
+import { HoldWatch } from "./hold-watch.ts";
 import { followEnv, workerOptionsOf, type ThreadProfile } from "../../shipping/state/thread-profile.ts";
 import type { DriverWarning } from "../../shipping/state/expected-state.ts";
 import { disposeMsMax } from "../../shipping/state/thread-values.ts";
@@ -111,6 +113,8 @@ type Answer = RanMessage | CalledMessage | Extract<FromThread, { kind: "disposed
 interface Asked {
   readonly answer: PromiseWithResolvers<Answer>;
   readonly watch: BatchWatch | undefined;
+  /** True if the thread had other work when it was sent. */
+  readonly isBeside: boolean;
 }
 
 /** Batches count from 1. */
@@ -160,6 +164,7 @@ class WorkerThread implements Thread {
   readonly #options: ThreadOptions;
   readonly #words = createThreadWords();
   readonly #board = new AnswerBoard();
+  readonly #holds = new HoldWatch(this.#words);
   readonly #worker: Worker;
   readonly #channel: ThreadChannel<ToThread, FromThread>;
   readonly #abortPort: MessagePort;
@@ -295,6 +300,7 @@ class WorkerThread implements Thread {
     const passOn = (abort: CallAbort): void => sendAbort(this.#abortPort, this.#words, [id, abort]);
     for (const abort of aborts.follow(passOn)) passOn(abort);
     const answer = this.#ask(id, () => this.#postCalls(message, transfers), watch);
+    if (canBeHeld(calls) && this.#asked.has(id)) this.#holds.add(id, onNote);
     if (this.#lastRanMs < awakeRanMsMax) this.#channel.shortWait.begin();
     return answer as Promise<CalledMessage>;
   }
@@ -312,6 +318,7 @@ class WorkerThread implements Thread {
   #settle(id: number): Asked | undefined {
     const settled = this.#asked.get(id);
     this.#asked.delete(id);
+    this.#holds.remove(id);
     this.#channel.shortWait.end();
     // A late answer must not let the program exit while it waits for the end of the thread.
     if (settled !== undefined && this.#asked.size === 0) this.#worker.unref();
@@ -322,8 +329,13 @@ class WorkerThread implements Thread {
     if (this.#endedBy !== undefined) return;
     this.#endedBy = reason;
     for (const stop of this.#shared.values()) stop();
-    for (const [id, { watch }] of [...this.#asked]) {
-      watch?.fail();
+    // The thread starts no call once it sees this word, so the batches after the begun one never run.
+    Atomics.store(this.#words, endingWord, 1);
+    const begunId = Atomics.load(this.#words, begunBatchWord);
+    for (const [id, { watch, isBeside }] of [...this.#asked]) {
+      // A batch that had the thread alone is charged, because its imports may be what ends threads.
+      if (isBeside && id > begunId) watch?.takeBack();
+      else watch?.fail();
       this.#settle(id)?.answer.reject(this.#endedBy);
     }
     this.#options.onEnd(hasAddon(this.#words) ? this.#exited : undefined);
@@ -345,7 +357,7 @@ class WorkerThread implements Thread {
       if (this.#endedBy !== undefined) throw this.#endedBy;
       // This throws if a value cannot be cloned. Nothing was sent then.
       send();
-      this.#asked.set(id, { answer, watch });
+      this.#asked.set(id, { answer, watch, isBeside: this.#asked.size > 0 });
       this.#worker.ref();
     } catch (thrown) {
       // The caller gets no note before this function returns.
