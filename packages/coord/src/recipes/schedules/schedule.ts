@@ -6,7 +6,6 @@ import { ignore } from "../../client/calls/composite-calls.ts";
 import { warnOfSession } from "../../client/session/session-warnings.ts";
 import type { CallOptions, Session } from "../../client/session/session.ts";
 import { whenWritable } from "../../client/calls/when-writable.ts";
-import type { Transaction } from "../../client/session/transaction.ts";
 import { CoordError } from "../../coord-error.ts";
 import { childPath } from "../../core/tree/zookeeper-path.ts";
 import { createElection } from "../locks/election.ts";
@@ -15,7 +14,8 @@ import { createLock, type Lock } from "../locks/lock.ts";
 import { callTask, reportInterruption, runTick } from "./run-tick.ts";
 import { checkSession, hasCode, waitWithin } from "../shared/recipe-options.ts";
 import { createTicks, type NextTick, type Ticks } from "./schedule-ticks.ts";
-import { pause, retry, whileSessionLasts } from "../shared/steps.ts";
+import { parseLast, type ProgressStore, readNode, readProgress } from "./schedule-progress.ts";
+import { pause } from "../shared/steps.ts";
 
 /** One run of a scheduled task. */
 export interface Tick extends Pick<Lease, "fencingToken" | "check"> {
@@ -41,9 +41,9 @@ export interface ScheduleOptions {
    */
   readonly missed?: "latest" | "all" | "skip";
   /**
-   * Policy for a run whose instance dies, loses the leadership or closes. `skip`, the default, stores the tick before
-   * the run, so that it runs at most once. `repeat` stores it afterwards, so that it counts as missed, and also gives a
-   * task that throws three attempts.
+   * Policy for a run whose instance dies, loses the leadership or closes. With `skip`, the default, a tick has one
+   * attempt, so it runs at most once. With `repeat`, it has three, and counts as missed until the last one starts.
+   * A run that throws, dies or loses the leadership uses an attempt. A run that `close` interrupts uses none.
    */
   readonly interrupted?: "skip" | "repeat";
   /**
@@ -127,13 +127,24 @@ export function startSchedule(session: Session, path: string, options: ScheduleO
   const runLock = createLock(inBackground(session), childPath(path, "run"), { id: options.id ?? "" });
   const manualRuns = new Set<Promise<unknown>>();
   const closing = new AbortController();
-  const term: Term = { session: inBackground(session), path, node: childPath(path, "last"), runLock, ticks, options };
+  const term: Term = {
+    session: inBackground(session),
+    path,
+    node: childPath(path, "last"),
+    runLock,
+    ticks,
+    options,
+    closing: closing.signal,
+    localRun: undefined,
+  };
   const lead = async (lease: Lease): Promise<void> => {
     try {
       if ((await runTicks(term, lease)) === "ended") stop.abort();
     } catch (thrown) {
-      // The leadership is lost, or its node was deleted. The next term reads the last tick again.
-      if (!hasCode(thrown, "no-node", "session-expired", "connection-lost", "not-read-only", "lease-lost"))
+      // The leadership is lost, or its nodes were changed. The next term reads the last tick again.
+      if (
+        !hasCode(thrown, "no-node", "node-exists", "session-expired", "connection-lost", "not-read-only", "lease-lost")
+      )
         throw thrown;
     }
   };
@@ -151,8 +162,8 @@ export function startSchedule(session: Session, path: string, options: ScheduleO
     },
   );
   const close = async (limits: CallOptions = {}): Promise<void> => {
-    stop.abort();
     closing.abort();
+    stop.abort();
     await waitWithin(
       Promise.allSettled([stopped, ...manualRuns]),
       checked("schedule.close", limits),
@@ -163,8 +174,10 @@ export function startSchedule(session: Session, path: string, options: ScheduleO
     const limits = checked("schedule.runNow", given);
     const linked = linkSignals([closing.signal, limits.signal]);
     const running = runLock.hold(
-      async ({ signal, check, fencingToken }) =>
-        await callTask(options, { time: new Date(), missed: 0, signal, check, fencingToken }),
+      ({ signal, check, fencingToken }) =>
+        runAlone(term, { ...limits, signal }, () =>
+          callTask(options, { time: new Date(), missed: 0, signal, check, fencingToken }),
+        ),
       { ...limits, signal: linked.signal, passSignal: true },
     );
     manualRuns.add(running);
@@ -212,6 +225,18 @@ interface Term {
   readonly node: string;
   readonly ticks: Ticks;
   readonly options: ScheduleOptions;
+  /** Aborts on `close`. */
+  readonly closing: AbortSignal;
+  /** Resolves at the end of this instance's run. undefined: none is in progress. */
+  localRun: Promise<unknown> | undefined;
+}
+
+/** Starts a run after the previous one of this instance, which can outlast its lock. `limits` end only that wait. */
+async function runAlone<Result>(term: Term, limits: CallOptions, run: () => Promise<Result>): Promise<Result> {
+  while (term.localRun !== undefined) await waitWithin(term.localRun, limits, `run schedule ${term.path}`);
+  const running = run();
+  term.localRun = Promise.allSettled([running]).then(() => (term.localRun = undefined));
+  return await running;
 }
 
 /** Reads `tick TIME`, or `since TIME` before the first run; undefined if no instance has led yet. */
@@ -219,30 +244,23 @@ async function readStored(
   { session, node }: Term,
   limits: CallOptions,
 ): Promise<{ readonly isTick: boolean; readonly timeMs: number } | undefined> {
-  const found = await session.get(node, limits).catch(ignore("no-node"));
-  if (found === undefined) return undefined;
-  const text = new TextDecoder().decode(found.data);
-  const [, kind, time = ""] = /^(tick|since) (.+)$/.exec(text) ?? [];
-  const timeMs = Date.parse(time);
-  if (!Number.isNaN(timeMs)) return { isTick: kind === "tick", timeMs };
-  throw new CoordError("malformed-record", `${node} must have "tick" and a time, got ${showValue(text)}`, {
-    path: node,
-  });
+  const text = await readNode(session, node, limits);
+  return text === undefined ? undefined : parseLast(node, text);
 }
 
 /** Runs ticks until the lease's signal aborts. Returns `ended` if the schedule has no further tick. */
 async function runTicks(term: Term, lease: Lease): Promise<"ended" | undefined> {
   const { session, node, ticks, options } = term;
-  const { signal, check } = lease;
+  const { signal, check, fencingToken } = lease;
   const { missed: policy = "latest" } = options;
-  const guarded = (): Transaction => session.transaction().guard(check);
-  let lastMs = (await readStored(term, { signal }))?.timeMs;
-  if (lastMs === undefined) {
-    const since = new Date();
-    await guarded().create(node, `since ${since.toISOString()}`).commit({ signal });
-    lastMs = since.getTime();
-  }
-  await reportLostRun(term, lease, new Date(lastMs));
+  const progress = await readProgress(session, term.path, lease);
+  const { last = `since ${new Date().toISOString()}`, running } = progress.current;
+  let lastMs = parseLast(node, last).timeMs;
+  if (running !== undefined)
+    reportInterruption(term, { time: new Date(lastMs), missed: 0, signal, check, fencingToken });
+  const isCurrent = running === undefined && last === progress.current.last;
+  if (!isCurrent && !(await progress.store({ ...progress.current, last, running: undefined }, signal)))
+    return undefined;
   for (let missed = 0; !signal.aborted;) {
     const firstMs = ticks.after(lastMs);
     if (firstMs === undefined) return "ended";
@@ -256,42 +274,25 @@ async function runTicks(term: Term, lease: Lease): Promise<"ended" | undefined> 
       missed += 1;
       continue;
     }
-    if (!(await storeAndRun(term, lease, { time: new Date(due.timeMs), missed }))) break;
+    if (!(await runLocked(term, { lease, progress }, { time: new Date(due.timeMs), missed }))) break;
     missed = 0;
   }
   return undefined;
 }
 
-/** Reports the last run if its instance has died. The node `running` exists during a run that is not repeated. */
-async function reportLostRun(term: Term, { signal, check, fencingToken }: Lease, time: Date): Promise<void> {
-  const running = childPath(term.path, "running");
-  if ((await term.session.exists(running, { signal })) === undefined) return;
-  reportInterruption(term, { time, missed: 0, signal, check, fencingToken });
-  await term.session.transaction().guard(check).delete(running).commit({ signal });
-}
-
-/** Runs a tick, and stores it before or afterwards. Returns false if the term is over. */
-async function storeAndRun(term: Term, lease: Lease, due: Pick<Tick, "time" | "missed">): Promise<boolean> {
-  const { session, node, runLock, options } = term;
-  const { check } = lease;
-  const held = await runLock.acquire({ signal: lease.signal }).catch(ignore("aborted"));
+/** Runs a tick under the lock of all runs. Returns false if the term is over. */
+async function runLocked(
+  term: Term,
+  { lease, progress }: { readonly lease: Lease; readonly progress: ProgressStore },
+  due: Pick<Tick, "time" | "missed">,
+): Promise<boolean> {
+  const held = await term.runLock.acquire({ signal: lease.signal }).catch(ignore("aborted"));
   if (held === undefined) return false;
   const linked = linkSignals([lease.signal, held.signal]);
   try {
-    const tick: Tick = { ...due, signal: linked.signal, check, fencingToken: held.fencingToken };
-    const guarded = (): Transaction => session.transaction().guard(check);
-    const store = (): ReturnType<Transaction["set"]> => guarded().set(node, `tick ${due.time.toISOString()}`);
-    if (tick.signal.aborted) return false;
-    if (options.interrupted === "repeat")
-      return (
-        (await commitInSession(session, guarded())) &&
-        (await runTick(term, tick)) &&
-        (await commitInSession(session, store()))
-      );
-    const running = childPath(term.path, "running");
-    if (!(await commitInSession(session, store().create(running), "node-exists"))) return false;
-    await runTick(term, tick);
-    return await commitInSession(session, guarded().delete(running), "no-node");
+    const { signal } = linked;
+    const tick: Tick = { ...due, signal, check: lease.check, fencingToken: held.fencingToken };
+    return (await runAlone(term, { signal }, () => runTick(term, progress, tick)).catch(ignore("aborted"))) === true;
   } finally {
     linked[Symbol.dispose]();
     await held.release();
@@ -324,21 +325,4 @@ async function waitForTick(term: Term, { lastMs, firstMs, signal }: TickWait): P
     await pause(Math.min(firstMs - Date.now(), isAhead ? aheadPollMs : sleepMsMax), signal);
   }
   return undefined;
-}
-
-/**
- * Commits without the lease's signal, because a stored tick must run. Returns false if the session ends first: a
- * renewed session would wait for a server without a limit. `repeatCode` is the error of a repeat after a lost response.
- */
-async function commitInSession(
-  session: Session,
-  transaction: { commit(options: CallOptions): Promise<unknown> },
-  repeatCode?: "node-exists" | "no-node",
-): Promise<boolean> {
-  let isCommitted = false;
-  await whileSessionLasts(session, async (signal) => {
-    await retry(() => transaction.commit({ signal })).catch(ignore(...(repeatCode === undefined ? [] : [repeatCode])));
-    isCommitted = true;
-  });
-  return isCommitted;
 }
