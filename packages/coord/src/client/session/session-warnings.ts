@@ -3,7 +3,15 @@ import type { WireSession } from "../connection/wire-session.ts";
 
 type SessionInternals = Pick<
   WireSession,
-  "options" | "isOverdue" | "isProven" | "directory" | "chroot" | "call" | "serverName" | "refusal"
+  | "options"
+  | "isOverdue"
+  | "isProven"
+  | "directory"
+  | "chroot"
+  | "call"
+  | "serverName"
+  | "refusal"
+  | "lacksPersistentWatches"
 >;
 
 /**

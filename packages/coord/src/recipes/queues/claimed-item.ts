@@ -4,7 +4,7 @@ import type { CallOptions, Session } from "../../client/session/session.ts";
 import { CoordError, invalidOptions } from "../../coord-error.ts";
 import { hasCode, waitWithin } from "../shared/recipe-options.ts";
 import { isProven, waitForProof } from "../shared/session-proof.ts";
-import { retry, whileSessionLasts } from "../shared/steps.ts";
+import { deleteIfOwn, retry, whileSessionLasts } from "../shared/steps.ts";
 import { childPath } from "../../core/tree/zookeeper-path.ts";
 import { claimAndCount, countSuffix, giveBack } from "./claim-count.ts";
 import type { QueueEntry, QueueLayout } from "./queue-layout.ts";
@@ -57,21 +57,23 @@ export interface Claim {
   /** Replaces the item by a sequential node with its data. */
   moveTo(path: string): Promise<void>;
   release(): Promise<void>;
+  /** Ends the claim as a death does: the item keeps its place, and the attempt counts. */
+  forfeit(): Promise<void>;
 }
 
 /**
- * Claims an item with an ephemeral node. `taken` has the names of the claims and their counts. Returns undefined if
+ * Claims an item with an ephemeral node. `hasCount`: an earlier claim has left its count. Returns undefined if
  * another session has claimed the item, if it is already removed, or if the claim has ended with its session.
  */
 export async function claimEntry(
   { session, path, codec, nameOf }: QueueLayout,
   queued: QueueEntry,
-  taken: ReadonlySet<string>,
+  { hasCount }: { readonly hasCount: boolean },
 ): Promise<Claim | undefined> {
   const entries = childPath(path, "entries");
   const entry = childPath(entries, queued.name);
   const lock = childPath(childPath(path, "taken"), queued.name);
-  const counted = await claimAndCount(session, { lock, hasCount: taken.has(queued.name + countSuffix) });
+  const counted = await claimAndCount(session, { lock, hasCount });
   if (counted === undefined) return undefined;
   const { sessionId } = counted;
   const undo = (): Promise<void> => giveBack(session, counted);
@@ -135,6 +137,10 @@ export async function claimEntry(
     release: () => {
       isGivenUp = true;
       return (releasing ??= undo());
+    },
+    forfeit: () => {
+      isGivenUp = true;
+      return (releasing ??= deleteIfOwn(session, lock, sessionId));
     },
   };
 }

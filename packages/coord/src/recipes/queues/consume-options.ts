@@ -5,11 +5,17 @@ import type { Queue } from "./queue.ts";
 
 /** Options of `consume`. They have the names of `consume` in `@tutti/topics`. */
 export interface QueueConsumeOptions {
-  /** Items that are handled at the same time. Default 1. */
+  /** Maximum number of handlers that run at the same time, including late ones. Default 1. */
   readonly concurrency?: number;
   /** Retries of an item whose attempt has failed. Default: three attempts. */
   readonly retry?: QueueRetryOptions;
-  /** Time for one attempt. After it, the item's signal aborts, and the attempt has failed. Default 300000. */
+  /**
+   * Time for one attempt. After it, the item's signal aborts. The handler keeps its slot and its claim: if it resolves,
+   * the item is done, and if it throws, the attempt has failed with `timeout`. Default 300000.
+   *
+   * A handler that still runs after the same time again is stuck. The process warns, the attempt has failed, and only
+   * other sessions repeat the item until the handler ends. If all slots are stuck, the consumer stops with `timeout`.
+   */
   readonly recordTimeoutMs?: number;
   /**
    * A queue of the same session for items that cannot be decoded, or whose last attempt has failed. Each moves there
@@ -50,7 +56,8 @@ export interface ItemFailure {
 
 /**
  * Handles an item. It is done when the result resolves. `signal` aborts after `recordTimeoutMs` or `shutdownTimeoutMs`,
- * and when the claim has ended with its session.
+ * and when the claim has ended with its session. A handler that stops early at its signal must throw, for example by
+ * `signal.throwIfAborted()`.
  */
 export type ItemHandler<Value = Uint8Array> = (item: {
   readonly data: Value;
@@ -62,7 +69,7 @@ export type ItemHandler<Value = Uint8Array> = (item: {
 export interface QueueConsumer extends AsyncDisposable {
   /** Resolves when the consumer has ended: with the error that has stopped it, or undefined after `close`. */
   readonly stopped: Promise<CoordError | undefined>;
-  /** Takes no further item, and waits for the running handlers. Within a handler, it resolves at once. */
+  /** Takes no further item, and waits for the handlers that are not stuck. Within a handler, it resolves at once. */
   close(): Promise<void>;
 }
 

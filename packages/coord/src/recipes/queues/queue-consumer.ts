@@ -8,9 +8,9 @@ import { CoordError, invalidOptions } from "../../coord-error.ts";
 import { isFinal } from "../../core/client/session-state.ts";
 import { parentOf } from "../../core/tree/zookeeper-path.ts";
 import { hasCode } from "../shared/recipe-options.ts";
-import { retry, whileSessionLasts } from "../shared/steps.ts";
+import { retry } from "../shared/steps.ts";
 import { warnOfStop } from "../shared/stop-warning.ts";
-import { type Claim, dueAfter } from "./claimed-item.ts";
+import { type Claim, claimEntry, dueAfter } from "./claimed-item.ts";
 import {
   checkConsume,
   type ItemFailure,
@@ -18,8 +18,10 @@ import {
   type QueueConsumeOptions,
   type QueueConsumer,
 } from "./consume-options.ts";
-import type { QueueEntry, QueueLayout } from "./queue-layout.ts";
-import { takeClaim } from "./take-item.ts";
+import { type HandlerAttempt, startAttempt } from "./handler-attempt.ts";
+import type { QueueLayout } from "./queue-layout.ts";
+import { holdView, takeClaim } from "./take-item.ts";
+import { isStillRunning, passUntil, recognizeRunning } from "./unclaimed-runs.ts";
 
 /** The session of each queue, and the path of a new entry without its sequence number. */
 const inlets = new WeakMap<object, { readonly session: Session; readonly entry: string }>();
@@ -69,7 +71,10 @@ class ConsumerRun {
   readonly #stop = new AbortController();
   /** Gives up the running handlers. */
   readonly #abandon = new AbortController();
+  /** The items in progress, without those in `#stuck`. Each has a slot. */
   readonly #running = new Set<Promise<void>>();
+  /** The errors of the handlers that still run after their second timeout. Each keeps its slot. */
+  readonly #stuck = new Set<CoordError>();
   readonly #inHandler = new AsyncLocalStorage<true>();
   #wake: (() => void) | undefined;
   #error: CoordError | undefined;
@@ -104,7 +109,9 @@ class ConsumerRun {
     const { signal, shutdownTimeoutMs = 30_000 } = this.#options;
     onAbort(signal, this.#end);
     if (signal?.aborted === true) this.#end();
+    const view = holdView(this.#layout);
     while (!this.#stop.signal.aborted) await this.#startNext().catch(this.#fail);
+    view.release({ expectsMore: false });
     offAbort(signal, this.#end);
     const limit = linkSignals([], { timeoutMs: shutdownTimeoutMs });
     onAbort(limit.signal, () => this.#abandon.abort(limit.signal.reason));
@@ -115,22 +122,28 @@ class ConsumerRun {
     return this.#error;
   }
 
-  async #untilFewerThan(count: number): Promise<void> {
-    while (this.#running.size >= count && !this.#stop.signal.aborted)
-      await new Promise<void>((resolve) => (this.#wake = resolve));
+  async #until(isReady: () => boolean): Promise<void> {
+    while (!isReady() && !this.#stop.signal.aborted) await new Promise<void>((resolve) => (this.#wake = resolve));
   }
 
   async #startNext(): Promise<void> {
-    await this.#untilFewerThan(this.#options.concurrency ?? 1);
+    const layout = this.#layout;
+    const { concurrency = 1 } = this.#options;
+    const isIdle = (): boolean => this.#running.size === 0;
+    await this.#until(() => isIdle() || this.#running.size + this.#stuck.size < concurrency);
+    if (this.#stuck.size >= concurrency) return this.#fail([...this.#stuck].at(-1));
     const { signal } = this.#stop;
-    const isWanted = ({ attempt }: QueueEntry): boolean =>
-      this.#deadEntry !== undefined || attempt <= Math.min(this.#attemptsMax, attemptLast);
-    const claim = await whenWritable(this.#layout.session, () => takeClaim(this.#layout, { signal }, isWanted), signal);
+    const filter = {
+      attemptMax: this.#deadEntry === undefined ? Math.min(this.#attemptsMax, attemptLast) : Infinity,
+      isPassed: (name: string) => isStillRunning(layout, name),
+    };
+    const claim = await whenWritable(layout.session, () => takeClaim(layout, { signal }, filter), signal);
+    if (recognizeRunning(layout, claim)) return await claim.release();
     // An item that ends its process also costs the running ones an attempt. Their last one shows which is to blame.
     const runsAlone = claim.attempt === this.#attemptsMax && claim.attempt > claim.entry.attempt;
     if (runsAlone && this.#running.size > 0) {
       await claim.release();
-      return await this.#untilFewerThan(1);
+      return await this.#until(isIdle);
     }
     const running: Promise<void> = this.#process(claim)
       .catch(async (thrown: unknown) => {
@@ -142,7 +155,7 @@ class ConsumerRun {
         this.#wake?.();
       });
     this.#running.add(running);
-    if (runsAlone) await this.#untilFewerThan(1);
+    if (runsAlone) await this.#until(isIdle);
   }
 
   async #process(claim: Claim): Promise<void> {
@@ -158,38 +171,59 @@ class ConsumerRun {
     } catch (error) {
       return await this.#giveUp(claim, error, attempt);
     }
-    const failure = await this.#attempt(data, attempt);
+    const { session } = this.#layout;
+    if (session.id !== claim.sessionId || isFinal(session.state)) return;
+    const { recordTimeoutMs: timeoutMs = 300_000 } = this.#options;
+    const run = startAttempt(
+      (signal) => this.#inHandler.run(true, () => this.#handler({ data: data as never, attempt, signal })),
+      { session, timeoutMs, abandon: this.#abandon.signal },
+    );
+    if ((await Promise.race([run.waited, run.lost])) === "lost") passUntil(this.#layout, claim, run.ended);
+    const state = await run.waited;
+    if (state === "stuck") return await this.#leaveStuck(claim, run, timeoutMs);
+    if (state === "abandoned") {
+      passUntil(this.#layout, claim, run.ended);
+      return await claim.release();
+    }
+    const failure = await run.ended;
     if (failure === undefined) return await claim.done();
-    if (this.#abandon.signal.aborted || this.#layout.session.id !== claim.sessionId) return await claim.release();
+    if (this.#abandon.signal.aborted || session.id !== claim.sessionId) return await claim.release();
     const { error } = failure;
-    const { firstDelayMs = 100, delayMsMax = 10_000, isRetryable } = this.#options.retry ?? {};
-    if (attempt === this.#attemptsMax || (await isRetryable?.(error)) === false)
-      return await this.#giveUp(claim, error, attempt);
+    if (!(await this.#isRetried(claim, error))) return await this.#giveUp(claim, error, attempt);
+    const { firstDelayMs = 100, delayMsMax = 10_000 } = this.#options.retry ?? {};
     await claim.retry(attempt + 1, dueAfter(Math.min(delayMsMax, firstDelayMs * 2 ** Math.min(attempt - 1, 60))));
     this.#report({ error, bytes: claim.bytes, attempt, outcome: "retry" });
   }
 
-  /** Calls the handler, and waits until it ends or its signal aborts. Returns undefined if it has succeeded. */
-  async #attempt(data: unknown, attempt: number): Promise<{ readonly error: unknown } | undefined> {
-    const { recordTimeoutMs: timeoutMs = 300_000 } = this.#options;
-    let failure: { readonly error: unknown } | undefined = {
-      error: new CoordError("lease-lost", "the claim was lost"),
+  async #isRetried({ attempt }: Claim, error: unknown): Promise<boolean> {
+    return attempt < this.#attemptsMax && (await this.#options.retry?.isRetryable?.(error)) !== false;
+  }
+
+  /** Reports a handler that ignores its signal, and leaves its item to other processes. */
+  async #leaveStuck(claim: Claim, run: HandlerAttempt, timeoutMs: number): Promise<void> {
+    const layout = this.#layout;
+    const { path, bytes, attempt } = claim;
+    const problem = `the handler of ${path} still runs recordTimeoutMs=${timeoutMs} after its signal has aborted`;
+    const error = new CoordError("timeout", `${problem}; make it end at its signal, or raise the timeout`, { path });
+    const leave = async (): Promise<void> => {
+      if (layout.session.id !== claim.sessionId) return;
+      if (!(await this.#isRetried(claim, error))) return await this.#giveUp(claim, error, attempt);
+      await claim.forfeit();
+      this.#report({ error, bytes, attempt, outcome: "retry" });
     };
-    await whileSessionLasts(this.#layout.session, async (lost) => {
-      const linked = linkSignals([lost, this.#abandon.signal], { timeoutMs });
-      const { signal } = linked;
-      const aborted = new Promise((_, reject) => onAbort(signal, () => reject(signal.reason as Error)));
-      const handle = async (): Promise<unknown> => await this.#handler({ data: data as never, attempt, signal });
-      try {
-        await Promise.race([aborted, this.#inHandler.run(true, handle)]);
-        failure = undefined;
-      } catch (error) {
-        const late = `the handler did not end within recordTimeoutMs=${timeoutMs}`;
-        failure = { error: linked.hasTimedOut ? new CoordError("timeout", late) : error };
-      }
-      linked[Symbol.dispose]();
-    });
-    return failure;
+    warnOfSession(layout.session, "TUTTI_OPERATION", error.message, { repeats: true });
+    this.#stuck.add(error);
+    const leaving = leave();
+    const finish = async (): Promise<void> => {
+      const failure = await run.ended;
+      await Promise.allSettled([leaving]);
+      this.#stuck.delete(error);
+      this.#wake?.();
+      // The success counts, unless another consumer has the item by now.
+      if (failure === undefined) await (await claimEntry(layout, claim.entry, { hasCount: true }))?.done();
+    };
+    passUntil(layout, claim, finish().catch(this.#fail));
+    await leaving;
   }
 
   async #giveUp(claim: Claim, error: unknown, attempt: number): Promise<void> {

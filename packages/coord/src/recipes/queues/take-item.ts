@@ -1,117 +1,163 @@
 import { inBackground } from "../../client/calls/background.ts";
+import { createSessionMaps } from "../../client/calls/shared-work.ts";
 import type { CallOptions } from "../../client/session/session.ts";
 import { childPath } from "../../core/tree/zookeeper-path.ts";
-import { Backlog } from "./backlog.ts";
+import { withLimits } from "../shared/recipe-options.ts";
+import { deleteReliably, pause, retry } from "../shared/steps.ts";
+import { Waiter } from "../shared/waiter.ts";
 import { countSuffix } from "./claim-count.ts";
 import { type Claim, claimEntry } from "./claimed-item.ts";
-import { compareEntries, type QueueEntry, type QueueLayout } from "./queue-layout.ts";
-import { withLimits } from "../shared/recipe-options.ts";
-import { childrenOf, deleteReliably, retry } from "../shared/steps.ts";
-import { Waiter } from "../shared/waiter.ts";
-import { createSessionMaps } from "../../client/calls/shared-work.ts";
+import type { EntryFilter } from "./free-entries.ts";
+import type { QueueLayout } from "./queue-layout.ts";
+import { QueueView } from "./queue-view.ts";
 
-/**
- * The calls of a session that wait at each queue, in order. Only the first reads the queue, so a new item wakes one of
- * them.
- */
-const takersOf = createSessionMaps<Set<Waiter>>();
+/** The calls and consumers of a session at one queue. They share one view. */
+interface Takers {
+  /** The calls that wait, in order. Only the first looks for an item, so a new item wakes one of them. */
+  readonly line: Set<Waiter>;
+  /** The number of calls and consumers that need the view. */
+  holderCount: number;
+  view: QueueView | undefined;
+  /** Wakes the first call. */
+  wake: (() => void) | undefined;
+  /** Closes the view after its last holder. */
+  idle: NodeJS.Timeout | undefined;
+}
 
-type EntryTest = (entry: QueueEntry) => boolean;
+const takersOf = createSessionMaps<Takers>();
+
+// The view of a long queue outlasts a successful `take`, because a loop would otherwise list the queue for each item.
+// A shorter queue is listed in about the time of a request.
+const longEntriesMin = 64;
+const idleMs = 2000;
+
+// All sessions want the first item, and all but one lose that race. A random pause of a few round trips spreads their
+// next claims. To try a later item instead would break the order.
+const backoffTripsMax = 4;
+const backoffMsMax = 250;
+
+const anyEntry: EntryFilter = { attemptMax: Infinity, isPassed: () => false };
+
+/** Keeps the session's view of a queue open until `release`. `expectsMore`: another `take` is likely to follow. */
+export function holdView({ session, what }: QueueLayout): {
+  readonly takers: Takers;
+  readonly release: (options: { readonly expectsMore: boolean }) => void;
+} {
+  const all = takersOf(session);
+  const takers = all.get(what) ?? {
+    line: new Set(),
+    holderCount: 0,
+    view: undefined,
+    wake: undefined,
+    idle: undefined,
+  };
+  all.set(what, takers);
+  takers.holderCount += 1;
+  clearTimeout(takers.idle);
+  const close = (): void => {
+    all.delete(what);
+    takers.view?.close();
+  };
+  const release = ({ expectsMore }: { readonly expectsMore: boolean }): void => {
+    takers.holderCount -= 1;
+    if (takers.holderCount > 0) return;
+    if (expectsMore && (takers.view?.entries.size ?? 0) >= longEntriesMin)
+      takers.idle = setTimeout(close, idleMs).unref();
+    else close();
+  };
+  return { takers, release };
+}
+
+/** Makes the waiting call of a session look again, because its filter has changed. */
+export function wakeTaker({ session, what }: QueueLayout): void {
+  takersOf(session).get(what)?.wake?.();
+}
+
+/** True if the session's view has an entry. */
+export function isInView({ session, what }: QueueLayout, name: string): boolean {
+  return takersOf(session).get(what)?.view?.entries.has(name) === true;
+}
 
 /** Waits for an available item and claims it. */
-export function takeClaim(layout: QueueLayout, options: CallOptions, isWanted: EntryTest = () => true): Promise<Claim> {
+export function takeClaim(layout: QueueLayout, options: CallOptions, filter: EntryFilter = anyEntry): Promise<Claim> {
   const { session, path, what } = layout;
   const discard = (claim: Claim): Promise<void> => claim.release();
   return withLimits(options, { what, session, discard }, async (signal) => {
-    for (const name of Backlog.of(layout)?.isCurrent === true ? [] : ["entries", "taken"])
-      await retry(() => session.ensurePath(childPath(path, name)));
+    const { takers, release } = holdView(layout);
     const turn = new Waiter(session, signal, what);
-    const takers = takersOf(session).get(what) ?? new Set<Waiter>();
-    takersOf(session).set(what, takers.add(turn));
+    let claim: Claim | undefined;
+    takers.line.add(turn);
+    const isFirst = takers.line.size === 1;
     try {
-      if (takers.size > 1) await turn.wait();
-      return await waitForItem({ ...layout, session: inBackground(session) }, signal, isWanted);
+      // After any response, the view has the changes that the server had applied before this call.
+      if (takers.view?.isOpen === true) await session.exists(childPath(path, "entries"), { signal });
+      else for (const name of ["entries", "taken"]) await retry(() => session.ensurePath(childPath(path, name)));
+      if (!isFirst) await turn.wait();
+      claim = await waitForItem({ ...layout, session: inBackground(session) }, takers, { signal, filter });
+      return claim;
     } finally {
-      takers.delete(turn);
-      const [first] = takers;
-      if (first === undefined) takersOf(session).delete(what);
-      else first.notify();
+      takers.line.delete(turn);
+      const [first] = takers.line;
+      first?.notify();
+      release({ expectsMore: claim !== undefined && !signal.aborted });
     }
   });
 }
 
-async function waitForItem(layout: QueueLayout, signal: AbortSignal, isWanted: EntryTest): Promise<Claim> {
+async function waitForItem(
+  layout: QueueLayout,
+  takers: Takers,
+  { signal, filter }: { readonly signal: AbortSignal; readonly filter: EntryFilter },
+): Promise<Claim> {
+  const openView = (): QueueView => (takers.view = new QueueView(layout, () => takers.wake?.()));
+  let view = takers.view?.isOpen === true ? takers.view : openView();
   for (;;) {
-    const waiter = new Waiter(layout.session, signal, layout.what);
-    try {
-      const claim =
-        (await takeFromBacklog(layout, signal, isWanted)) ?? (await takeListed(layout, { waiter, signal, isWanted }));
-      if (claim !== undefined) return claim;
-      await waiter.wait();
-    } finally {
-      waiter.forget();
-    }
-  }
-}
-
-/** Claims the first available item without a listing of all. undefined: the session knows none. */
-async function takeFromBacklog(
-  layout: QueueLayout,
-  signal: AbortSignal,
-  isWanted: EntryTest,
-): Promise<Claim | undefined> {
-  const backlog = Backlog.of(layout);
-  if (backlog?.isCurrent !== true) return undefined;
-  const taken = new Set(await childrenOf(layout.session, childPath(layout.path, "taken"), { signal }));
-  while (!signal.aborted) {
-    const nowMs = Date.now();
-    const entry = await backlog.first((one) => one.dueMs <= nowMs && !taken.has(one.name) && isWanted(one));
-    if (entry === undefined) break;
-    const claim = await claimEntry(layout, entry, taken);
-    if (claim !== undefined) return claim;
-    taken.add(entry.name);
-  }
-  return undefined;
-}
-
-/** Claims the first available item. undefined if there is none. Then the waiter wakes up when there may be one. */
-async function takeListed(
-  layout: QueueLayout,
-  { waiter, signal, isWanted }: { readonly waiter: Waiter; readonly signal: AbortSignal; readonly isWanted: EntryTest },
-): Promise<Claim | undefined> {
-  const { session, path, parse } = layout;
-  const entries = childPath(path, "entries");
-  const claims = childPath(path, "taken");
-  const names = await session.children(entries, { watch: waiter.at(entries), signal });
-  const taken = new Set(await session.children(claims, { watch: waiter.at(claims), signal }));
-  Backlog.noteListing(layout, names.length);
-  await removeOrphans(layout, taken, signal);
-  const free = names.flatMap((name) => (taken.has(name) ? [] : (parse(name) ?? []))).filter(isWanted);
-  let nextDueMs = Number.POSITIVE_INFINITY;
-  for (const entry of free.sort(compareEntries)) {
-    if (entry.dueMs > Date.now()) {
-      nextDueMs = Math.min(nextDueMs, entry.dueMs);
+    await view.settle(signal);
+    if (view.orphans.size > 0) {
+      await removeOrphans(layout, view, signal);
       continue;
     }
-    const claim = await claimEntry(layout, entry, taken);
+    const entry = view.free.first(Date.now(), filter);
+    if (entry === undefined) {
+      await waitForChange(layout, takers, signal);
+      continue;
+    }
+    const { changeCount } = view;
+    const startMs = performance.now();
+    const claim = await claimEntry(layout, entry, { hasCount: view.taken.has(entry.name + countSuffix) });
     if (claim !== undefined) return claim;
-    // The listing is outdated, and its watches may have ended with their session.
-    waiter.notify();
+    const backoffMs = Math.random() * Math.min(backoffTripsMax * (performance.now() - startMs), backoffMsMax);
+    if (backoffMs > 0) await pause(backoffMs, signal);
+    await view.settle(signal);
+    if (view.changeCount === changeCount) {
+      // The view has missed the reason, such as a claim whose events this session may not read.
+      view.close();
+      view = openView();
+    }
   }
-  if (Number.isFinite(nextDueMs)) waiter.after(Math.max(0, nextDueMs - Date.now()));
-  return undefined;
+}
+
+/** Waits until the view changes, or a delayed entry is due. */
+async function waitForChange({ session, what }: QueueLayout, takers: Takers, signal: AbortSignal): Promise<void> {
+  if (takers.view?.isOpen !== true) return;
+  const waiter = new Waiter(session, signal, what);
+  const { nextDueMs } = takers.view.free;
+  if (nextDueMs !== undefined) waiter.after(Math.max(0, nextDueMs - Date.now()));
+  takers.wake = waiter.notify;
+  try {
+    await waiter.wait();
+  } finally {
+    takers.wake = undefined;
+    waiter.forget();
+  }
 }
 
 /** Removes the counts of items that another client has finished, such as kazoo. */
-async function removeOrphans(
-  { session, path }: QueueLayout,
-  taken: ReadonlySet<string>,
-  signal: AbortSignal,
-): Promise<void> {
-  for (const count of taken) {
-    const name = count.slice(0, -countSuffix.length);
-    if (!count.endsWith(countSuffix) || taken.has(name)) continue;
+async function removeOrphans({ session, path }: QueueLayout, view: QueueView, signal: AbortSignal): Promise<void> {
+  for (const name of view.orphans) {
+    // One of the two watches may be ahead of the other.
     if ((await session.exists(childPath(childPath(path, "entries"), name), { signal })) === undefined)
-      await deleteReliably(session, childPath(childPath(path, "taken"), count), { signal });
+      await deleteReliably(session, childPath(childPath(path, "taken"), name + countSuffix), { signal });
+    view.orphans.delete(name);
   }
 }

@@ -1,4 +1,5 @@
 // A service whose handler throws, hangs or kills its process for some items. It notes each item that it has finished.
+import { once } from "node:events";
 import { appendFileSync } from "node:fs";
 import { connect, text } from "../../../src/index.ts";
 import { createQueue } from "../../../src/recipes/index.ts";
@@ -12,10 +13,10 @@ const options = {
   deadLetterQueue: createQueue(session, "/dead"),
   onFailure: () => undefined,
 };
-createQueue(session, "/jobs", { codec: text }).consume(options, async ({ data }) => {
+createQueue(session, "/jobs", { codec: text }).consume(options, async ({ data, signal }) => {
   await new Promise(setImmediate);
   if (data.startsWith("throws")) throw new Error(data);
-  if (data.startsWith("hangs")) await new Promise(() => undefined);
+  if (data.startsWith("hangs")) await once(signal, "abort").then(() => signal.throwIfAborted());
   if (data.startsWith("kills")) process.kill(process.pid, "SIGKILL");
   appendFileSync(`${folder}/done`, `${data}\n`);
 });

@@ -50,7 +50,7 @@ test("items that throw, hang or cannot be decoded become dead letters, and stop 
   await using _ = jobs.consume(
     { ...options, concurrency: 2, recordTimeoutMs: 20, retry: { ...retry, attemptsMax: 2, isRetryable } },
     ({ data, signal }) => {
-      if (data === "hangs") return new Promise(() => signals.push(signal));
+      if (data === "hangs") return (signals.push(signal), aborted(signal).then(() => signal.throwIfAborted()));
       if (data !== "good") throw new Error(data);
       return undefined;
     },
@@ -116,7 +116,7 @@ test("a consumer continues in a renewed session, and repeats the item that was r
   const signals: AbortSignal[] = [];
   await using _ = createQueue(link.session, "/jobs").consume({}, ({ attempt, signal }) => {
     signals.push(signal);
-    return attempt === 1 ? new Promise(() => undefined) : undefined;
+    return attempt === 1 ? aborted(signal) : undefined;
   });
   await expect.poll(() => signals.length, often).toBe(1);
   await link.timeOut();
