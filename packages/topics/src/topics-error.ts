@@ -74,8 +74,8 @@ import { isError, messageOf, ownDetailsOf, withDetails, withoutCode } from "@tut
  * - `group-not-empty`: The group has members. Remedy: Close its consumers first.
  * - `unknown-group`: The group does not exist. Remedy: Correct the name.
  * - `metadata-too-large`: The string beside a committed offset is too long. Remedy: Shorten it.
- * - `handler-failed`: The handler of a consumer without `deadLetterTopic` has failed in its last attempt. Remedy: Fix
- *   the error in `cause`, or set `deadLetterTopic`.
+ * - `handler-failed`: The handler of a consumer without `deadLetterTopic` has failed in its last attempt, or a handler
+ *   has exceeded `recordTimeoutMs`. Remedy: Fix the error in `cause`, set `deadLetterTopic`, or raise the timeout.
  * - `unstable-offsets`: A transaction that commits these offsets is open. Remedy: Try again.
  * - `malformed-request`: A request has the wrong form. The server closes its connection. Remedy: Check that the client
  *   speaks Kafka's protocol, with the server's TLS settings.

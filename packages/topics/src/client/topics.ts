@@ -139,11 +139,14 @@ export interface ConsumeOptions {
   /** A consumer whose process does not run for this time loses its partitions. Default 10000. */
   readonly sessionTimeoutMs?: number;
   /**
-   * Time for one record, or for one attempt of a handler. A slower consumer warns, and leaves its group until it
-   * continues. Default 300000. Kafka's `max.poll.interval.ms`.
+   * Time for one record, or for one attempt of a handler. Default 300000. Kafka's `max.poll.interval.ms`.
    *
-   * It keeps its position unless another consumer has committed. A handler's `signal` is aborted once another consumer
-   * has taken over.
+   * - A slower loop warns, and leaves its group until it continues. It keeps its position unless another consumer has
+   *   committed.
+   * - The `signal` of a slower handler aborts, and the handler keeps its slot. If it has read its signal, the attempt
+   *   has failed. Otherwise its result counts.
+   * - A handler that still runs after the same time again is stuck. Its consumer warns, lets its other handlers end,
+   *   and leaves its group until the handler ends. If all its slots are stuck, it stops with `handler-failed`.
    */
   readonly recordTimeoutMs?: number;
   /**
@@ -241,8 +244,8 @@ export interface HandlerOptions extends Omit<ConsumeOptions, "producer"> {
 }
 
 /**
- * Handles a record. It is done when the result resolves. `signal` is aborted after `shutdownTimeoutMs`, or if another
- * consumer has taken the partition.
+ * Handles a record. It is done when the result resolves. `signal` is aborted after `recordTimeoutMs` or
+ * `shutdownTimeoutMs`, or if another consumer has taken the partition.
  */
 export type RecordHandler<Value = string, Key = string> = (
   record: TopicRecord<Value, Key>,

@@ -1,4 +1,3 @@
-import { once } from "node:events";
 import { expect, test } from "vitest";
 import { brokerOf, openTopics } from "../../src/client/open-topics.ts";
 import { connectTopics } from "../../src/remote/connect-topics.ts";
@@ -6,23 +5,24 @@ import { startTestServer } from "../../src/testing/start-test-server.ts";
 import { eventually, recordsOf } from "../contract/contract-place.ts";
 import { valuesOf } from "../read-all.ts";
 
-const quick = { group: "g", recordTimeoutMs: 30, sessionTimeoutMs: 300 };
+// With a free slot, a stuck consumer leaves its group, and does not stop.
+const quick = { group: "g", concurrency: 2, recordTimeoutMs: 30, sessionTimeoutMs: 300 };
 
-test.concurrent("the signal of a stalled handler is aborted once another consumer has its partition", async () => {
+test.concurrent("another consumer gets the partition of a stuck handler, whose signal is aborted", async () => {
   const warnings: string[] = [];
   await using topics = await openTopics({ onWarning: (message) => warnings.push(message) });
   const topic = await topics.openTopic("t");
   await topic.send({ value: "1" });
-  const started = Promise.withResolvers<AbortSignal>();
+  const [started, gate] = [Promise.withResolvers<AbortSignal>(), Promise.withResolvers<void>()];
   topic.consume(quick, (_, { signal }) => {
     started.resolve(signal);
-    return once(signal, "abort");
+    return gate.promise;
   });
   const signal = await started.promise;
-  await eventually(() => /t-0 is not done after recordTimeoutMs=30/.test(warnings.join()), true);
-  expect(signal.aborted).toBe(false);
+  await eventually(() => /t-0 is not done after twice recordTimeoutMs=30/.test(warnings.join()), true);
   topic.consume({ group: "g" }, () => undefined);
   await eventually(async () => [signal.aborted, (await topic.fetchLag("g"))[0]?.lag], [true, 0]);
+  gate.resolve();
 });
 
 test.concurrent("a lone slow handler advances, and a slow failure reaches its last attempt", async () => {
