@@ -70,7 +70,8 @@ export class QueueView {
   }
 
   #update(name: string): void {
-    const [exists, isClaimed] = [this.entries.has(name), this.taken.has(name)];
+    const exists = this.entries.has(name);
+    const isClaimed = this.taken.has(name);
     const entry = this.#layout.parse(name);
     if (entry !== undefined) {
       this.free.delete(entry);

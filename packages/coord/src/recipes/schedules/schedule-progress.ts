@@ -61,7 +61,8 @@ export async function readProgress(session: Session, path: string, { signal, che
   const store = async (next: Progress, stop?: AbortSignal): Promise<boolean> => {
     let transaction: Transaction<readonly unknown[]> = session.transaction().guard(check);
     for (const name of nodeNames) {
-      const [node, data] = [childPath(path, name), next[name]];
+      const node = childPath(path, name);
+      const data = next[name];
       if (data === current[name]) continue;
       if (data === undefined) transaction = transaction.delete(node);
       else transaction = current[name] === undefined ? transaction.create(node, data) : transaction.set(node, data);
