@@ -19,6 +19,11 @@ export function inMicrotask(run: () => void): void {
   void Promise.resolve().then(() => runGuarded(run));
 }
 
+/** True if the global `setTimeout` is replaced, so that its timers may never fire. */
+export function areTimersFake(): boolean {
+  return globalThis.setTimeout !== setTimeout;
+}
+
 function isTickFake(): boolean {
   return "clock" in Reflect.get(process, "nextTick");
 }

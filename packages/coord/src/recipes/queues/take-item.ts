@@ -1,4 +1,5 @@
 import { inBackground } from "../../client/calls/background.ts";
+import { areTimersFake } from "../../client/calls/real-timers.ts";
 import { createSessionMaps } from "../../client/calls/shared-work.ts";
 import type { CallOptions } from "../../client/session/session.ts";
 import { childPath } from "../../core/tree/zookeeper-path.ts";
@@ -127,7 +128,7 @@ async function waitForItem(
     const claim = await claimEntry(layout, entry, { hasCount: view.taken.has(entry.name + countSuffix) });
     if (claim !== undefined) return claim;
     const backoffMs = Math.random() * Math.min(backoffTripsMax * (performance.now() - startMs), backoffMsMax);
-    if (backoffMs > 0) await pause(backoffMs, signal);
+    if (!areTimersFake()) await pause(backoffMs, signal);
     await view.settle(signal);
     if (view.changeCount === changeCount) {
       // The view has missed the reason, such as a claim whose events this session may not read.

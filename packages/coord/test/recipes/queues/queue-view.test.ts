@@ -1,4 +1,4 @@
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { connect, text } from "../../../src/index.ts";
 import { createDelayQueue, createQueue } from "../../../src/recipes/index.ts";
 import { startServer } from "../../../src/server/index.ts";
@@ -57,3 +57,17 @@ test("on a server without persistent watches, takers see new, released and finis
   await expect.poll(() => others.count(), { interval: 2 }).toBe(0);
   expect(seen).toEqual(["a", "b", "c", "released"]);
 });
+
+test.each<Parameters<typeof vi.useFakeTimers>[0]>([{}, { toFake: ["setTimeout", "clearTimeout"] }])(
+  "a session that loses the race for an item takes the next one under the fake timers %j",
+  async (timers) => {
+    vi.useFakeTimers(timers);
+    await using server = await startServer();
+    await using first = await connect(server);
+    await using second = await connect(server);
+    const queues = [first, second].map((session) => createQueue(session, "/q", { codec: text }));
+    for (const item of ["a", "b"]) await queues[0]!.put(item);
+    const items = await Promise.all(queues.map((queue) => queue.take()));
+    expect(items.map(({ data }) => data).toSorted()).toEqual(["a", "b"]);
+  },
+);
