@@ -49,6 +49,8 @@ export interface Claim {
   readonly entry: QueueEntry;
   readonly path: string;
   readonly sessionId: bigint;
+  /** Identifies the entry, because a recreated queue uses the same names again. */
+  readonly czxid: bigint;
   readonly bytes: Uint8Array;
   readonly attempt: number;
   decode(): unknown;
@@ -78,8 +80,11 @@ export async function claimEntry(
   const { sessionId } = counted;
   const undo = (): Promise<void> => giveBack(session, counted);
   let data: Uint8Array;
+  let czxid: bigint;
   try {
-    ({ data } = await session.get(entry));
+    const found = await session.get(entry);
+    data = found.data;
+    czxid = found.stat.czxid;
     if (!isProven(session)) await waitForProof(session, entry);
   } catch (thrown) {
     // The item was removed after it was listed and before it was claimed.
@@ -122,6 +127,7 @@ export async function claimEntry(
     entry: queued,
     path: entry,
     sessionId,
+    czxid,
     bytes: data,
     attempt: queued.attempt + counted.lostCount,
     decode() {

@@ -219,8 +219,10 @@ class ConsumerRun {
       await Promise.allSettled([leaving]);
       this.#stuck.delete(error);
       this.#wake?.();
+      if (failure !== undefined) return;
       // The success counts, unless another consumer has the item by now.
-      if (failure === undefined) await (await claimEntry(layout, claim.entry, { hasCount: true }))?.done();
+      const again = await claimEntry(layout, claim.entry, { hasCount: true });
+      await (again?.czxid === claim.czxid ? again.done() : again?.release());
     };
     passUntil(layout, claim, finish().catch(this.#fail));
     await leaving;

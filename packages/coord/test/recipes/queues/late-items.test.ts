@@ -62,3 +62,14 @@ test("a renewed session repeats an item only after its handler has ended", async
   await settle();
   expect(starts).toEqual(["slow 1", "good 1", "slow 2"]);
 });
+
+test("a late success does not remove the item that has its name in a recreated queue", async () => {
+  const { other, others, gate, exceedTwice, settle } = await consumeSlowItem(1);
+  await exceedTwice();
+  await other.deleteRecursive("/jobs");
+  await others.put("new");
+  gate.resolve();
+  await settle();
+  expect(await others.count()).toBe(1);
+  expect(await others.take()).toMatchObject({ data: "new", attempt: 1 });
+});
