@@ -1,6 +1,6 @@
 // A service whose handler throws, hangs or kills its process for some items. It notes each item that it has finished.
-import { once } from "node:events";
 import { appendFileSync } from "node:fs";
+import { aborted } from "node:util";
 import { connect, text } from "../../../src/index.ts";
 import { createQueue } from "../../../src/recipes/index.ts";
 
@@ -16,7 +16,7 @@ const options = {
 createQueue(session, "/jobs", { codec: text }).consume(options, async ({ data, signal }) => {
   await new Promise(setImmediate);
   if (data.startsWith("throws")) throw new Error(data);
-  if (data.startsWith("hangs")) await once(signal, "abort").then(() => signal.throwIfAborted());
+  if (data.startsWith("hangs")) await aborted(signal, session).then(() => signal.throwIfAborted());
   if (data.startsWith("kills")) process.kill(process.pid, "SIGKILL");
   appendFileSync(`${folder}/done`, `${data}\n`);
 });
