@@ -1,3 +1,5 @@
+import type { CallNote } from "./call-notes.ts";
+
 /** A pool that lends threads or slots of workers. */
 export interface Lender<Item> {
   readonly borrow: (batchId: string) => Promise<Item>;
@@ -12,8 +14,16 @@ export interface BatchPlace {
   readonly beside?: string | undefined;
 }
 
+interface LeaseRequest extends BatchPlace {
+  /** Receives `held` if the batch waits for the pool instead of sharing. It may be waiting for a late call's thread. */
+  readonly onNote?: (note: Extract<CallNote, { kind: "held" }>) => void;
+}
+
 /** Runs a batch on an item of the pool. `isShared`: it is the item of `beside`. */
-export type WithLease<Item> = <T>(place: BatchPlace, run: (item: Item, isShared: boolean) => Promise<T>) => Promise<T>;
+export type WithLease<Item> = <T>(
+  request: LeaseRequest,
+  run: (item: Item, isShared: boolean) => Promise<T>,
+) => Promise<T>;
 
 /**
  * Lends items to batches, and gives each back after its last batch. Nothing is shared while others wait for the pool,
@@ -21,9 +31,12 @@ export type WithLease<Item> = <T>(place: BatchPlace, run: (item: Item, isShared:
  */
 export function createBatchLeases<Item>(lender: Lender<Item>): WithLease<Item> {
   const leases = new Map<string, { readonly item: Item; batchCount: number }>();
-  return async ({ id, beside }, run) => {
+  return async ({ id, beside, onNote }, run) => {
     const shared = beside === undefined || lender.hasWaiters() ? undefined : leases.get(beside);
+    const isHeld = beside !== undefined && shared === undefined;
+    if (isHeld) onNote?.({ kind: "held", isHeld: true });
     const lease = shared ?? { item: await lender.borrow(id), batchCount: 0 };
+    if (isHeld) onNote?.({ kind: "held", isHeld: false });
     lease.batchCount += 1;
     leases.set(id, lease);
     try {

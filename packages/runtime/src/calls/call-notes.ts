@@ -17,7 +17,7 @@ export type CallNote<Answer = SentAnswer> =
   | { readonly kind: "waiting"; readonly index: number }
   /** The function is about to be called. */
   | { readonly kind: "started"; readonly index: number }
-  /** Another batch has begun or ceased to block the thread that this batch shares. */
+  /** The batch has begun or ceased to be held up: another batch blocks its thread, or it waits for the pool. */
   | { readonly kind: "held"; readonly isHeld: boolean }
   /** The thread that this batch was to share has ended, and none of its calls has started. */
   | { readonly kind: "unstarted" }

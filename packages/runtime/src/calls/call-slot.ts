@@ -14,7 +14,7 @@ export interface UnwantedBatch {
 interface SlotBatch {
   /** `ending`: it is unwanted, and within its grace. `overdue`: it has outlived the grace. */
   state: "wanted" | "ending" | "overdue" | "abandoned";
-  /** Identifies the period in which another batch blocks the thread. undefined: it can make progress. */
+  /** Identifies the period in which it is held up (the note `held`). undefined: it can make progress. */
   hold: object | undefined;
   unwanted?: UnwantedBatch;
   timer?: NodeJS.Timeout;
@@ -24,7 +24,7 @@ interface SlotBatch {
  * A thread, or a slot of a worker. It computes one batch at a time, but may hold others that wait for I/O.
  *
  * It ends its thread for an overdue batch only if no other batch can still finish there: the others have ended, are
- * overdue too, or have been blocked for a whole grace. Until then it takes no new batch.
+ * overdue too, or have been held up for a whole grace. Until then it takes no new batch.
  */
 export class CallSlot {
   readonly overlapGroup: object | undefined;

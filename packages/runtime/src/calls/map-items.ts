@@ -58,7 +58,10 @@ class ItemCall implements CallEnd {
   }
 }
 
-/** Starts a call for each item, and reports each outcome. An item is in flight until it is released. A late item also takes room until its function has ended. */
+/**
+ * Starts a call for each item, and reports each outcome. An item is in flight until it is released. A late item also
+ * takes room until its function has ended.
+ */
 class MapRun {
   readonly #plan: OpenMap;
   readonly #onOutcome: (outcome: Outcome) => void;

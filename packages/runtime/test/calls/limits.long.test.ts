@@ -62,6 +62,37 @@ test("an item of a map is not charged for waiting behind other callers", async (
   expect(await Promise.all([first, mapped])).toEqual([undefined, [1, 2]]);
 });
 
+test("a late item loses its thread if the next item waits for that thread behind a job", async () => {
+  const executor = executorWith({ threads: 1 });
+  const module = { specifier: "tasks", url: new URL("../executor/tasks.ts", import.meta.url).href };
+  const inputs = [{ kind: "rows", partitions: [[1]] }] as const;
+  const stage = { id: 0, name: "echo", partitionCount: 1, inputs, exportName: "echo", module, args: 0, closures: [] };
+  const hangOnZero = async (item: number): Promise<void> => {
+    if (item > 0) return;
+    await setTimeout(1);
+    await setImmediate();
+    reportProgress("hangs");
+    await new Promise(() => {});
+  };
+  const source = new PassThrough({ objectMode: true });
+  const hangs = Promise.withResolvers<unknown>();
+  const options = { concurrency: 2, timeoutMs: 60_000, attemptsMax: 1, onTaskProgress: hangs.resolve };
+  fakeDeadlines();
+  const outcomes = Array.fromAsync(executor.mapEach(source, hangOnZero, options), ({ status }) => status);
+  source.write(0);
+  await hangs.promise;
+  const job = executor.run({ name: "echo", stages: [stage] });
+  await setImmediate();
+  source.end(1);
+  await setImmediate();
+  await vi.advanceTimersByTimeAsync(60_000);
+  await setImmediate();
+  await vi.advanceTimersByTimeAsync(5_000);
+  vi.useRealTimers();
+  expect(await outcomes).toEqual(["rejected", "fulfilled"]);
+  expect((await job).partitions).toHaveLength(1);
+});
+
 test("in process, a map stops if late items that never return take its whole concurrency", async () => {
   fakeDeadlines();
   const hang = (): Promise<never> => new Promise(() => {});

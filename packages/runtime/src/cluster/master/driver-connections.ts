@@ -1,4 +1,5 @@
 import { BatchAborts } from "../../calls/batch-aborts.ts";
+import type { CallNote } from "../../calls/call-notes.ts";
 import type { EventEmitter } from "eventemitter3";
 import type { Bundle } from "../../shipping/project/bundle.ts";
 import type { JobEvents } from "../../core/job-events.ts";
@@ -91,8 +92,9 @@ export function createDriverConnection(driver: string, pool: WorkerPool): Driver
     calls.set(id, () => calls.delete(id));
     const held = new BatchAborts(batch.aborts);
     batchAborts.set(id, held);
+    const onNote = (note: CallNote): void => void asked?.send({ kind: "note", id, note });
     try {
-      await withWorker(batch, async (worker, isShared) => {
+      await withWorker({ id, beside: batch.beside, onNote }, async (worker, isShared) => {
         if (!calls.has(id)) throw new RuntimeError("canceled", "the calls were canceled");
         checkVersions(worker);
         const place = { id: prefix + id, beside: isShared ? prefix + batch.beside : undefined };
@@ -106,9 +108,7 @@ export function createDriverConnection(driver: string, pool: WorkerPool): Driver
           worker.announce(key, () => fn);
         }
         const aborts = held.follow((abort) => worker.channel.send({ kind: "abort", id: place.id, abort }));
-        const answer = await worker.ask(place.id, { ...batch, ...place, aborts }, (note) =>
-          asked?.send({ kind: "note", id, note }),
-        );
+        const answer = await worker.ask(place.id, { ...batch, ...place, aborts }, onNote);
         asked?.send({ ...answer, id });
       });
     } catch (thrown) {
