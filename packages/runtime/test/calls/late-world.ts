@@ -127,6 +127,9 @@ export class LateWorld implements Disposable {
     if (kind === "end") this.#runs = this.#runs.filter((run) => run.item !== item || run.threadId !== threadId);
     else if (isGated && !this.#stopped.has(threadId)) {
       const stepCount = /hang|late/.test(behavior) ? Infinity : this.#work.choose(`steps ${item}`, [1, 3, 5, 6]);
+      // A busy machine can stall this start so long that it counts as a block, until the pool looks again.
+      const isBesideLate = this.#runs.some((run) => run.threadId === threadId && run.goAtMs === Infinity);
+      this.#hasNewBlock ||= stepCount === Infinity && isBesideLate && this.#live.has(threadId);
       this.#runs.push({ item, threadId, goAtMs: this.#nowMs + stepCount * this.#stepMs });
     }
   }
