@@ -60,3 +60,23 @@ test("a consumer with a stuck handler leaves its group only when its other recor
   await advanceUntil(() => false, 20);
   expect([startCount, (await topic.fetchLag("g")).map(({ lag }) => lag)]).toEqual([5, [0, 0]]);
 });
+
+test("a late record runs once although another consumer joins meanwhile", async () => {
+  useFakeTimers();
+  await using topics = await openTopics();
+  const topic = await topics.openTopic("t");
+  await topic.sendAll([{ value: "slow" }, { value: "next" }]);
+  const started: string[] = [];
+  const gate = Promise.withResolvers<void>();
+  const handle = ({ value }: { readonly value: string | null }) => {
+    started.push(String(value));
+    return value === "slow" ? Promise.race([pause(7000), gate.promise]) : undefined;
+  };
+  topic.consume(limits, handle);
+  await advanceUntil(() => started.length === 1, 500);
+  topic.consume(limits, handle);
+  await advanceUntil(() => started.length === 2, 500);
+  gate.resolve();
+  await advanceUntil(() => false, 20);
+  expect(started).toEqual(["slow", "next"]);
+});
