@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 
 /**
- * What an item does at each of its starts.
+ * The behavior of an item at each of its starts.
  *
  * - `return`, `throw`: it ends within its time limit.
  * - `finish-late`: it ignores its signal, and returns after its timeout.

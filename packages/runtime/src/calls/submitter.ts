@@ -8,8 +8,8 @@ export interface CallOptions {
    */
   readonly signal?: AbortSignal | undefined;
   /**
-   * A call fails with `timeout` if it takes longer, including its time in the queue. For an item of a map, it is the same
-   * as `runTimeoutMs`; to limit a whole map, use `signal`. Calls with a limit below 200 are not sent in batches.
+   * A call fails with `timeout` if it takes longer, including its time in the queue. For an item of a map, it is the
+   * same as `runTimeoutMs`; to limit a whole map, use `signal`. Calls with a limit below 200 are not sent in batches.
    * Default: no limit.
    *
    * The wait for promises among the arguments does not count.
