@@ -78,7 +78,11 @@ test("a late item loses its thread if the next item waits for that thread behind
   const hangs = Promise.withResolvers<unknown>();
   const options = { concurrency: 2, timeoutMs: 60_000, attemptsMax: 1, onTaskProgress: hangs.resolve };
   fakeDeadlines();
-  const outcomes = Array.fromAsync(executor.mapEach(source, hangOnZero, options), ({ status }) => status);
+  const outcomes = (async () => {
+    const statuses: string[] = [];
+    for await (const { status } of executor.mapEach(source, hangOnZero, options)) statuses.push(status);
+    return statuses;
+  })();
   source.write(0);
   await hangs.promise;
   const job = executor.run({ name: "echo", stages: [stage] });

@@ -92,7 +92,7 @@ export function createDriverConnection(driver: string, pool: WorkerPool): Driver
     calls.set(id, () => calls.delete(id));
     const held = new BatchAborts(batch.aborts);
     batchAborts.set(id, held);
-    const onNote = (note: CallNote): void => void asked?.send({ kind: "note", id, note });
+    const onNote = (note: CallNote): void => asked?.send({ kind: "note", id, note });
     try {
       await withWorker({ id, beside: batch.beside, onNote }, async (worker, isShared) => {
         if (!calls.has(id)) throw new RuntimeError("canceled", "the calls were canceled");
