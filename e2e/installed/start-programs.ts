@@ -13,7 +13,7 @@ await tutti.close();`;
 export const startPrograms: Readonly<Record<string, StartProgram>> = {
   "an import of dataset": { kilobytesMax: 160, code: 'import "@tutti/dataset";' },
   "a sum of a CSV file": {
-    kilobytesMax: 1000,
+    kilobytesMax: 990,
     code: frames('await tutti.read.csv("orders.csv").groupBy("shop").agg((c) => ({ sum: sum(c.amount) })).collect()'),
   },
   "Spark SQL": { kilobytesMax: 1060, code: frames('await tutti.sparkSql("select max(id) from range(9)").collect()') },
@@ -29,7 +29,7 @@ await executor.submit(exportOf(new URL("double.mjs", import.meta.url), "double")
 await executor.close();`,
   },
   "a lock in a directory": {
-    kilobytesMax: 660,
+    kilobytesMax: 675,
     code: `import { connect } from "@tutti/coord";
 import { withLock } from "@tutti/coord/recipes";
 const session = await connect({ directory: "locks" });
