@@ -2,7 +2,7 @@ import { scaled } from "@tutti/testkit";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { codePoint } from "../../testkit/test/code-point.ts";
-import { flatten, Flattened, unflatten } from "../src/codec/flat-values.ts";
+import { FlatItems, flatten, Flattened, unflatten } from "../src/codec/flat-values.ts";
 import { AnswerBoard } from "../src/threads/answer-board.ts";
 
 const text = fc.oneof(
@@ -12,23 +12,26 @@ const text = fc.oneof(
 const { plain } = fc.letrec((tie) => ({
   plain: fc.oneof(
     { maxDepth: 4 },
-    fc.oneof(fc.double(), text, fc.constantFrom(undefined, null, true, false), fc.date()),
+    fc.oneof(fc.double(), fc.bigInt(), text, fc.constantFrom(undefined, null, true, false), fc.date()),
     fc.array(tie("plain")),
     fc.dictionary(fc.constantFrom("a", "b", "1", "", "toString"), tie("plain"), { noNullPrototype: true }),
   ),
 }));
+
+const textOf = (root: unknown): string =>
+  JSON.stringify(root, (_, value: unknown) => (typeof value === "bigint" ? `${value}n` : value));
 
 test("plain data arrives as after structuredClone, in a message and on a board", () => {
   const board = new AnswerBoard();
   fc.assert(
     fc.property(fc.array(plain), (values) => {
       board.clear();
-      const written = values.filter((value) => board.write(flatten(value)!));
-      expect(board.read()).toEqual(written);
+      const unwritten = values.findIndex((value) => !board.write(value));
+      expect(board.read()).toEqual(unwritten === -1 ? values : values.slice(0, unwritten));
       const copy = unflatten(structuredClone(flatten(values)!));
       expect(copy).toStrictEqual(structuredClone(values));
       // The order of keys.
-      expect(JSON.stringify(copy)).toBe(JSON.stringify(values));
+      expect(textOf(copy)).toBe(textOf(values));
     }),
     { seed: 1, numRuns: scaled(80) },
   );
@@ -40,6 +43,24 @@ test("values that were flattened apart arrive together as each would alone", () 
       const values = pairs.map(([value]) => [value, value]);
       const parts = values.map((value, index) => (pairs[index]![1] ? new Flattened(flatten(value)!) : value));
       expect(unflatten(flatten(parts)!)).toStrictEqual(structuredClone(values));
+    }),
+    { seed: 1, numRuns: scaled(40) },
+  );
+});
+
+test("the items of a list arrive as each would alone, and one that is not flat leaves no trace", () => {
+  fc.assert(
+    fc.property(fc.array(plain), plain, (values, last) => {
+      const items = values.flatMap((value) => [value, [value, value]]);
+      const list = new FlatItems();
+      for (const item of items) list.add(item, Infinity);
+      expect(list.add({ last, other: new Map() }, Infinity)).toBe(false);
+      const [copies, after] = unflatten(flatten([new Flattened(list.finish()), "after"])!) as [unknown[][], string];
+      expect([copies, after]).toStrictEqual([structuredClone(items), "after"]);
+      for (const [at, value] of values.entries()) {
+        const [one, other] = copies[2 * at + 1]!;
+        expect([Object.is(one, other), Object.is(one, copies[2 * at])]).toEqual([true, Object(value) !== value]);
+      }
     }),
     { seed: 1, numRuns: scaled(40) },
   );
@@ -80,7 +101,7 @@ test("other values are left to the serializer", () => {
     new Proxy({}, {}),
     Object.assign(new Date(), { name: 1 }),
     new Map(),
-    1n,
+    Symbol.iterator,
     JSON.parse("[".repeat(200) + "]".repeat(200)),
   ];
   expect(others.map((value) => flatten({ value }))).toEqual(others.map(() => undefined));

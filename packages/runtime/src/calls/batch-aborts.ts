@@ -3,8 +3,14 @@ import { RuntimeError, type RuntimeErrorCode } from "../runtime-error.ts";
 /** Says that the caller has given up a call. `index` is its position in its batch, and the rest describes its error. */
 export interface CallAbort {
   readonly index: number;
+  /** Number of items of a slice, from that position. Default: 1. */
+  readonly count?: number;
   readonly code: RuntimeErrorCode;
   readonly message: string;
+}
+
+export function coversPosition({ index, count = 1 }: CallAbort, position: number): boolean {
+  return index <= position && position < index + count;
 }
 
 export function errorOfAbort({ code, message }: CallAbort): RuntimeError {

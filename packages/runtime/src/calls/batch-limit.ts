@@ -1,6 +1,6 @@
 import { startDeadline } from "@tutti/stdx";
 import { RuntimeError } from "../runtime-error.ts";
-import type { CallNote, WantedNotes } from "./call-notes.ts";
+import { positionCountOf, type CallNote, type Slice, type WantedNotes } from "./call-notes.ts";
 
 /** The time limit of each attempt at a call, and the option that sets it. */
 export interface RunLimit {
@@ -16,6 +16,7 @@ export function runLimitOf(timeoutMs: number | undefined, runTimeoutMs: number |
 
 interface LimitedCall extends WantedNotes {
   readonly runLimit: RunLimit | undefined;
+  readonly slice: Slice | undefined;
 }
 
 /**
@@ -37,7 +38,7 @@ export class BatchLimit {
   constructor(calls: readonly LimitedCall[], onLate: (index: number, error: RuntimeError) => void) {
     this.#calls = calls;
     this.#onLate = onLate;
-    this.#lastIndex = calls.length === 1 ? 0 : undefined;
+    this.#lastIndex = positionCountOf(calls) === 1 ? 0 : undefined;
   }
 
   receive(note: CallNote<unknown>): void {
@@ -54,9 +55,10 @@ export class BatchLimit {
   }
 
   #startTimer(index: number): void {
-    const { runLimit, wantsStart } = this.#calls[index]!;
+    let end = 0;
+    const { runLimit, wantsStart, slice } = this.#calls.find((call) => (end += call.slice?.count ?? 1) > index)!;
     if (runLimit === undefined || this.#timer !== undefined) return;
-    if (wantsStart === true && this.#startedIndex < index) return;
+    if (wantsStart === true && this.#startedIndex < end - (slice?.count ?? 1)) return;
     const { ms, option } = runLimit;
     const onEnd = (): void => {
       if (this.#timer === timer)

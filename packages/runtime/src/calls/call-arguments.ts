@@ -1,5 +1,5 @@
-import { flatten, Flattened, type FlatValue } from "../codec/flat-values.ts";
-import { packChecked } from "../codec/pack-classes.ts";
+import { flatten, Flattened, unflatten, type FlatValue } from "../codec/flat-values.ts";
+import { packChecked, packClasses } from "../codec/pack-classes.ts";
 import { copyArguments } from "../codec/row-copier.ts";
 import { estimateBytes, type TravelRules } from "../codec/serialized-values.ts";
 import type { Call, CallLane } from "./call-lane.ts";
@@ -43,14 +43,34 @@ export class CallArguments {
     this.#lane = lane;
   }
 
+  /** The number of values above which arguments are not flattened, because they may share copies. */
+  get flatValuesMax(): number {
+    return this.#ownBytes > ownBytesMax ? sharedValuesMin : Infinity;
+  }
+
   /** Pass the result to `release` when its call has ended. */
   take(given: readonly unknown[]): TakenArguments {
+    if (!given.some(hasIdentity)) return takenPrimitives(given);
+    const flat = this.#lane.takesFlatArgs === true ? flatten(given, this.flatValuesMax) : undefined;
+    return flat === undefined ? this.takeCopies(given) : this.takeFlat(flat);
+  }
+
+  takeFlat(flat: FlatValue): TakenArguments {
+    return this.#count({ args: none, flatArgs: new Flattened(flat), transfers: none, ownBytes: bytesOf(flat) });
+  }
+
+  /** Returns the same arguments as values. They take the place of the given ones for `release`. */
+  unflattened(taken: TakenArguments): TakenArguments {
+    if (taken.flatArgs === undefined) return taken;
+    const values = unflatten(taken.flatArgs.flat) as unknown[];
+    const { value: args, classes } = this.#lane.isSerialized ? packClasses(values) : { value: values };
+    return { args, classes, flatArgs: undefined, transfers: none, ownBytes: taken.ownBytes };
+  }
+
+  /** Like `take`, for arguments that are not flat. */
+  takeCopies(given: readonly unknown[]): TakenArguments {
     const lane = this.#lane;
-    if (!given.some(hasIdentity)) return { args: given, flatArgs: undefined, transfers: none, ownBytes: 0 };
     const shared = this.#ownBytes > ownBytesMax ? (this.#shared ??= new SharedCopies()) : undefined;
-    const flat = lane.takesFlatArgs === true ? flatten(given, shared ? sharedValuesMin : Infinity) : undefined;
-    if (flat !== undefined)
-      return this.#count({ args: none, flatArgs: new Flattened(flat), transfers: none, ownBytes: bytesOf(flat) });
     // The check comes first, because a copy would hide what it rejects.
     const checked = packChecked(given, lane);
     const transfers = claimTransfers(given);
@@ -71,6 +91,11 @@ export class CallArguments {
     this.#ownBytes += taken.ownBytes;
     return taken;
   }
+}
+
+/** Primitives need no copy. */
+export function takenPrimitives(args: readonly unknown[]): TakenArguments {
+  return { args, flatArgs: undefined, transfers: none, ownBytes: 0 };
 }
 
 function hasIdentity(value: unknown): boolean {

@@ -6,11 +6,13 @@ import type { AnyFunction } from "../core/job.ts";
 import type { Logger } from "../logger.ts";
 import type { BatchAborts } from "./batch-aborts.ts";
 import type { BatchPlace } from "./batch-leases.ts";
-import type { CallNote, WantedNotes } from "./call-notes.ts";
+import type { CallNote, Slice, WantedNotes } from "./call-notes.ts";
 
 /** An attempt at a call. */
 export interface Call<Code> extends WantedNotes {
   readonly code: Code;
+  /** undefined: it is a call of `submit`. */
+  readonly slice: Slice | undefined;
   readonly args: readonly unknown[];
   /** The packed instances within `args`, if the lane `isSerialized`. */
   readonly classes?: Packed["classes"];
@@ -32,7 +34,8 @@ export type CallAnswer =
 
 export interface BatchEnd {
   /**
-   * One for each call that ran, in order, except for those in a note. A batch may end early, after at least one call.
+   * One for each call or item that ran, in order, except for those in a note. A batch may end early, after at least
+   * one of them.
    */
   readonly answers: readonly CallAnswer[];
   /** How long the calls ran, without their way to the worker and back. */

@@ -6,7 +6,7 @@ export type SentAnswer =
   | ({ readonly kind: "value" } & Packed)
   | { readonly kind: "error"; readonly error: PortableError };
 
-/** A message of a running call to its caller. `index` is the position of the call in its batch. */
+/** A message of a running call to its caller. `index` is its position in its batch. Each item of a slice has one. */
 export type CallNote<Answer = SentAnswer> =
   /**
    * The call is late, or has ended its thread, so its batch shrinks to this call. `answers` are those of the calls
@@ -25,6 +25,18 @@ export type CallNote<Answer = SentAnswer> =
 
 /** A batch that takes this long has a slow call. The other calls must not wait for it. */
 export const batchLateMs = 50;
+
+/** Consecutive items of a map. The `args` of their call are the items, and its function runs for each of them. */
+export interface Slice {
+  /** The index of the first item in its map. */
+  readonly index: number;
+  readonly count: number;
+}
+
+/** Returns the number of positions in a batch: one for each plain call, and one for each item of a slice. */
+export function positionCountOf(calls: readonly { readonly slice?: Slice | undefined }[]): number {
+  return calls.reduce((sum, { slice }) => sum + (slice?.count ?? 1), 0);
+}
 
 /** The notes that the caller wants. */
 export interface WantedNotes {
@@ -69,17 +81,24 @@ export function reportProgress(value: unknown): void {
   reports.getStore()?.(value);
 }
 
+interface NoteSource {
+  readonly index: number;
+  /** The position of the item in its slice. Only the first one reports its start. */
+  readonly offset: number;
+  readonly send: (note: CallNote<never>) => void;
+}
+
 /** Calls a function, and passes the notes that its caller wants to `send`. Returns the result of the function. */
 export function callWithNotes(
   call: () => unknown,
   { wantsStart, wantsWaiting, wantsProgress }: WantedNotes,
-  { index, send }: { readonly index: number; readonly send: (note: CallNote<never>) => void },
+  { index, offset, send }: NoteSource,
 ): unknown {
   const report: Report = (value) => {
     const { value: packed, classes } = packChecked(value, { isSerialized: true }, "a report");
     send({ kind: "progress", index, value: packed, ...(classes && { classes }) });
   };
-  if (wantsStart === true) send({ kind: "started", index });
+  if (wantsStart === true && offset === 0) send({ kind: "started", index });
   const result = wantsProgress === true ? reports.run(report, call) : call();
   if (wantsWaiting !== true || !isThenable(result)) return result;
   // A promise that settles without a turn of the event loop has not waited for I/O.

@@ -4,12 +4,13 @@ import { kinds, type OptionNames, type OptionRules, showValue } from "@tutti/std
 import { checkMethods, checkOptions } from "../call-checks.ts";
 import type { AnyFunction } from "../core/job.ts";
 import { RuntimeError } from "../runtime-error.ts";
-import { copyBeforeAwait, type TakenArguments } from "./call-arguments.ts";
+import { copyBeforeAwait } from "./call-arguments.ts";
 import type { CallLane } from "./call-lane.ts";
 import type { CallLoop, StartedCall } from "./call-loop.ts";
 import { isThenable } from "./call-notes.ts";
 import { followSignals } from "./follow-signals.ts";
-import { eachOutcome, errorOfItem, mapItems, type Items, type OpenMap } from "./map-items.ts";
+import { SlicedCollection, sliceItemsMax } from "./item-slices.ts";
+import { eachOutcome, mapItems, type Items, type OpenMap } from "./map-items.ts";
 import type { CallOptions, MapOptions, Submitter } from "./submitter.ts";
 
 export const callNames: OptionNames<CallOptions> = {
@@ -29,12 +30,6 @@ const mapRules: OptionRules<MapOptions> = {
   ...callRules,
   bare: (value) => (typeof value === "function" ? "onProgress" : "concurrency"),
 };
-
-/** Items queued ahead for each worker, so that it does not wait for the next one. */
-const itemsAhead = 64;
-
-/** The items of a collection are copied anyway, so they may fill the largest batches. */
-const copiedItemsAhead = 512;
 
 /** Makes `submit` and the maps of a call loop. */
 export function createSubmitter<Code>(
@@ -59,7 +54,7 @@ export function createSubmitter<Code>(
     release(code);
   };
   const start = (code: Code, args: readonly unknown[]): StartedCall =>
-    loop.start({ code, taken: loop.arguments.take(args), index: 0, onEnd: releaseSingle }, options);
+    loop.start({ code, taken: loop.arguments.take(args), onEnd: releaseSingle }, options);
   const abandon = (code: Code | undefined, thrown: unknown): Promise<never> => {
     if (code !== undefined) releaseSingle(code);
     return Promise.reject(thrown);
@@ -88,38 +83,38 @@ export function createSubmitter<Code>(
   /** `copiesEarly`: a collection is an argument, so later changes must not reach the calls. */
   const openMap = (items: Items, fn: AnyFunction, mapOptions: MapOptions, copiesEarly: boolean): OpenMap => {
     const own = { ...options, ...mapOptions };
-    const overlapGroup = mapOptions.concurrency === undefined ? undefined : own;
+    const { concurrency, onProgress } = mapOptions;
+    const overlapGroup = concurrency === undefined ? undefined : own;
+    // Items that overlap or report their progress can be canceled one by one.
+    const itemsMax = concurrency === undefined && own.onTaskProgress === undefined ? sliceItemsMax : 1;
     const listed = isCollection(items) ? [...items] : undefined;
     const code = accept(fn, undefined, listed?.length);
-    const early: (TakenArguments | undefined)[] = [];
-    const dispose = (): void => {
-      for (const taken of early.splice(0)) if (taken !== undefined) loop.arguments.release(taken);
+    let sliced: SlicedCollection | undefined;
+    try {
+      if (copiesEarly && listed !== undefined) sliced = new SlicedCollection(listed, loop.arguments, itemsMax);
+    } catch (thrown) {
       release(code);
-    };
-    for (const [index, item] of (copiesEarly ? listed?.entries() : undefined) ?? []) {
-      if (typeof item !== "object" || item === null || isThenable(item)) continue;
-      try {
-        early[index] = loop.arguments.take([item, index]);
-      } catch (reason) {
-        dispose();
-        throw errorOfItem({ item, index, reason });
-      }
+      throw thrown;
     }
     const context = new AsyncResource("TuttiCall");
     return {
-      items: listed ?? items,
+      items: sliced ?? listed ?? items,
+      itemCount: listed?.length,
+      arguments: loop.arguments,
+      sliceItemsMax: itemsMax,
       context,
       signal: own.signal,
       timeoutMs: own.timeoutMs ?? own.runTimeoutMs,
-      onProgress: mapOptions.onProgress,
-      inFlightMax: mapOptions.concurrency ?? lane.slotCount() * (copiesEarly && listed ? copiedItemsAhead : itemsAhead),
-      start: (item, index, end) => {
-        const taken = early[index] ?? loop.arguments.take([item, index]);
-        if (index < early.length) early[index] = undefined;
-        return loop.add({ code, taken, index, isItem: true, overlapGroup, context }, own, end);
-      },
+      onProgress,
+      slotCount: lane.slotCount(),
+      concurrency,
+      start: ({ index, items: { length: count }, taken }, end) =>
+        loop.add({ code, taken, slice: { index, count }, overlapGroup, context }, own, end),
       cancel: (id, error) => loop.cancel(id, error),
-      [Symbol.dispose]: dispose,
+      [Symbol.dispose]() {
+        sliced?.[Symbol.dispose]();
+        release(code);
+      },
     };
   };
   return checkMethods<Submitter>(

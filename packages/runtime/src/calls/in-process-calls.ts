@@ -6,7 +6,7 @@ import type { TravelRules } from "../codec/serialized-values.ts";
 import { packResult } from "./returned-errors.ts";
 import type { BatchEnd, BatchStart, Call, CallAnswer, LocalLane } from "./call-lane.ts";
 import { batchLateMs, callWithNotes, type CallNote } from "./call-notes.ts";
-import { errorOfAbort, type CallAbort } from "./batch-aborts.ts";
+import { coversPosition, errorOfAbort, type CallAbort } from "./batch-aborts.ts";
 import { CallStop, runningCalls } from "./call-signal.ts";
 import type { CallTimes } from "./call-times.ts";
 import { importNamed, namedExportOf } from "../shipping/closure/modules/export-of.ts";
@@ -81,17 +81,23 @@ async function runBatch(
     onNote(note);
   };
   const shrink = (): void => send({ kind: "alone", index: answers.length, answers: answers.splice(0) });
-  const timer = batch.length > 1 ? setTimeout(shrink, batchLateMs) : undefined;
-  const stops = batch.map(() => new CallStop());
-  const abort = (one: CallAbort): void => stops[one.index]?.abort(errorOfAbort(one));
+  const runs = batch.flatMap((call) => runsOf(call));
+  const timer = runs.length > 1 ? setTimeout(shrink, batchLateMs) : undefined;
+  const abort = (one: CallAbort): void => {
+    const reason = errorOfAbort(one);
+    for (const [index, { stop }] of runs.entries()) if (coversPosition(one, index)) stop.abort(reason);
+  };
   for (const one of aborts.follow(abort)) abort(one);
-  for (const [index, call] of batch.entries()) {
-    const stop = stops[index]!;
+  for (const [index, { call, offset, args, stop }] of runs.entries()) {
     let recordRun: (() => void) | undefined;
     const run = (fn: AnyFunction): unknown => {
       if (stop.reason !== undefined) throw stop.reason;
       recordRun = times?.start(call.queuedAtMs!);
-      return callWithNotes(() => fn(...(copyArguments(call.args, call.transfers) as never[])), call, { index, send });
+      return callWithNotes(() => fn(...(copyArguments(args, call.transfers) as never[])), call, {
+        index,
+        offset,
+        send,
+      });
     };
     const loadAndRun = (): unknown => imported(call.code)?.then(run) ?? run(call.code);
     const answer = await answerOf(() =>
@@ -107,6 +113,20 @@ async function runBatch(
   }
   clearTimeout(timer);
   return { answers, ranMs: performance.now() - startedAtMs };
+}
+
+interface Run {
+  readonly call: Call<AnyFunction>;
+  readonly offset: number;
+  readonly args: readonly unknown[];
+  readonly stop: CallStop;
+}
+
+/** Returns a run for a plain call, and one for each item of a slice. */
+function runsOf(call: Call<AnyFunction>): readonly Run[] {
+  const { args, slice } = call;
+  const lists = slice === undefined ? [args] : Array.from(args, (item, offset) => [item, slice.index + offset]);
+  return lists.map((list, offset) => ({ call, offset, args: list, stop: new CallStop() }));
 }
 
 /** undefined: the function is no result of `exportOf`. */

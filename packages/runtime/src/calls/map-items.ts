@@ -1,24 +1,41 @@
 import type { AsyncResource } from "node:async_hooks";
-import { inspect } from "node:util";
-import { ownDetailsOf, startDeadline, withDetails } from "@tutti/stdx";
+import { startDeadline } from "@tutti/stdx";
 import { RuntimeError } from "../runtime-error.ts";
+import { afterMicrotasks } from "./after-microtasks.ts";
+import type { CallArguments } from "./call-arguments.ts";
 import type { CallEnd, LateCalls } from "./call-loop.ts";
 import { isThenable } from "./call-notes.ts";
 import { followSignals } from "./follow-signals.ts";
+import { errorOfItem } from "./item-error.ts";
+import { ItemSlice, SliceCutter } from "./item-slices.ts";
+import { ReadAhead } from "./read-ahead.ts";
 import type { ItemOutcome, MapProgress } from "./submitter.ts";
 
 export type Items = Iterable<unknown> | AsyncIterable<unknown>;
 type Outcome = ItemOutcome<unknown, unknown>;
 
+interface OnOutcomes {
+  /** If it throws, the run ends with that error. */
+  readonly each: (outcome: Outcome) => void;
+  /** Called after the outcomes that have arrived together. */
+  readonly after: (count: number) => void;
+}
+
 /** The calls of one map. Dispose it when they have ended. */
 export interface OpenMap extends Disposable {
+  /** The items, of which some may be in slices already. */
   readonly items: Items;
+  /** undefined: the source is no collection. */
+  readonly itemCount: number | undefined;
+  readonly arguments: CallArguments;
+  readonly sliceItemsMax: number;
   /** The asynchronous context of the caller. */
   readonly context: AsyncResource;
-  /** Returns the id of the item's call. */
-  readonly start: (item: unknown, index: number, end: CallEnd) => number;
+  /** Returns the id of the first item. The others have the following ids. */
+  readonly start: (slice: ItemSlice, end: CallEnd) => number;
   readonly cancel: (id: number, error: RuntimeError) => void;
-  readonly inFlightMax: number;
+  readonly slotCount: number;
+  readonly concurrency: number | undefined;
   /** The time limit of an item. */
   readonly timeoutMs: number | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -31,69 +48,70 @@ export interface OpenMap extends Disposable {
  */
 const quietAfterMs = 1_000;
 
-/** The call of one item. A promise for each would cost more than a short call. */
-class ItemCall implements CallEnd {
-  /** undefined: it has not started, or has ended. */
+/** Receives the outcomes of the items of a slice. A promise for each would cost more than a short call. */
+class SliceCall implements CallEnd {
+  /** undefined: it has not started. */
   id: number | undefined;
+  openCount: number;
+  readonly index: number;
+  readonly items: readonly unknown[];
   readonly late: LateCalls;
-  readonly #item: unknown;
-  readonly #index: number;
-  readonly #onEnd: (outcome: Outcome) => void;
+  readonly #onEnd: (outcome: Outcome, call: SliceCall) => void;
 
-  constructor(item: unknown, index: number, onEnd: (outcome: Outcome) => void, late: LateCalls) {
+  constructor({ index, items }: ItemSlice, onEnd: (outcome: Outcome, call: SliceCall) => void, late: LateCalls) {
+    this.openCount = items.length;
+    this.index = index;
+    this.items = items;
     this.late = late;
-    this.#item = item;
-    this.#index = index;
     this.#onEnd = onEnd;
   }
 
-  resolve(value: unknown): void {
-    this.id = undefined;
-    this.#onEnd({ index: this.#index, item: this.#item, status: "fulfilled", value });
+  resolve(value: unknown, index: number): void {
+    this.#onEnd({ index, item: this.items[index - this.index], status: "fulfilled", value }, this);
   }
 
-  reject(reason: unknown): void {
-    this.id = undefined;
-    this.#onEnd({ index: this.#index, item: this.#item, status: "rejected", reason });
+  reject(reason: unknown, index: number): void {
+    this.#onEnd({ index, item: this.items[index - this.index], status: "rejected", reason }, this);
   }
 }
 
 /**
- * Starts a call for each item, and reports each outcome. An item is in flight until it is released. A late item also
- * takes room until its function has ended.
+ * Starts a call for each slice of the items, and reports the outcome of each item. An item is in flight until it is
+ * released. A late item also takes room until its function has ended.
  */
 class MapRun {
   readonly #plan: OpenMap;
-  readonly #onOutcome: (outcome: Outcome) => void;
-  /** The calls in flight, and some that have ended. */
-  #calls: ItemCall[] = [];
+  readonly #onOutcomes: OnOutcomes;
+  readonly #cutter: SliceCutter;
+  readonly #readAhead: ReadAhead;
+  /** The slices with items that have no outcome. */
+  readonly #calls = new Set<SliceCall>();
   /** Outcomes that are not reported yet. */
-  readonly #arrived: Outcome[] = [];
+  #arrived: Outcome[] = [];
   readonly #ended = Promise.withResolvers<void>();
+  #readCount = 0;
   #inFlightCount = 0;
   /** Number of failed items whose functions still run, and of those among them that nothing can end. */
   #lateCount = 0;
   #abandonedCount = 0;
   #doneCount = 0;
-  #totalCount = 0;
   #failure: { readonly error: unknown } | undefined;
   #change: PromiseWithResolvers<void> | undefined;
   #isReading = false;
   #quietTimer: NodeJS.Timeout | undefined;
 
-  /** If `onOutcome` throws, the run ends with that error. */
-  constructor(plan: OpenMap, onOutcome: (outcome: Outcome) => void) {
+  constructor(plan: OpenMap, onOutcomes: OnOutcomes) {
     this.#plan = plan;
-    this.#onOutcome = onOutcome;
+    this.#onOutcomes = onOutcomes;
+    this.#cutter = new SliceCutter(plan.arguments, plan.sliceItemsMax, this.#start);
+    this.#readAhead = new ReadAhead(plan.slotCount);
   }
 
   /** Resolves when all items are released. If the source fails and `drains` is true, the started items end first. */
   async run({ drains }: { readonly drains: boolean }): Promise<void> {
-    const { items } = this.#plan;
-    this.#totalCount = Array.isArray(items) ? items.length : 0;
     const stop = followSignals({ signal: this.#plan.signal }, this.end);
     try {
-      this.#readAll(items, drains).then(this.#ended.resolve, this.#ended.reject);
+      this.#readAll(this.#plan.items, drains).then(this.#ended.resolve, this.#ended.reject);
       await this.#ended.promise;
     } catch (thrown) {
       // The iterable itself may have failed.
@@ -105,8 +123,9 @@ class MapRun {
     }
   }
 
-  release(count: number = 1): void {
+  release(count: number): void {
     this.#inFlightCount -= count;
+    this.#readAhead.finish(count);
     this.#change?.resolve();
   }
 
@@ -115,24 +134,26 @@ class MapRun {
     if (this.#isReading) this.#quietTimer ??= setTimeout(this.#ended.reject, quietAfterMs, error);
     this.#failure ??= { error };
     const reason = new RuntimeError("canceled", "canceled because its map has ended");
-    for (const { id } of this.#calls) if (id !== undefined) this.#plan.cancel(id, reason);
+    // The loop may have divided a slice.
+    for (const { id, items } of [...this.#calls])
+      if (id !== undefined) for (const offset of items.keys()) this.#plan.cancel(id + offset, reason);
     this.#change?.resolve();
   };
 
   async #readAll(items: Items, drains: boolean): Promise<void> {
-    let index = 0;
     try {
       this.#isReading = true;
-      // `for await` would take longer than a short call for each item of an array.
-      if (Array.isArray(items)) {
-        for (const given of items as readonly unknown[]) {
-          const room = this.#offer(isThenable(given) ? await given : given, index++);
+      if (Symbol.asyncIterator in Object(items)) {
+        for await (const item of items) {
+          const room = this.#offer(item);
           if (room !== undefined) await room;
           this.#beginRead();
         }
       } else {
-        for await (const item of items) {
-          await this.#offer(item, index++);
+        // `for await` would take longer than a short call for each item.
+        for (const given of items as Iterable<unknown>) {
+          const room = this.#offer(isThenable(given) ? await given : given);
+          if (room !== undefined) await room;
           this.#beginRead();
         }
       }
@@ -146,6 +167,7 @@ class MapRun {
   }
 
   async #untilReleased(): Promise<void> {
+    this.#cutter.flush();
     while (this.#inFlightCount > 0 && this.#failure === undefined) {
       this.#change = Promise.withResolvers<void>();
       await this.#change.promise;
@@ -167,40 +189,65 @@ class MapRun {
   };
 
   #isFull(): boolean {
-    return this.#inFlightCount + this.#lateCount >= this.#plan.inFlightMax;
+    return this.#inFlightCount + this.#lateCount >= (this.#plan.concurrency ?? this.#readAhead.count);
   }
 
-  /** Rejects if abandoned functions take all the room for another timeout. */
+  /** Ends the map if abandoned functions take all the room for another timeout. */
   async #untilRoom(): Promise<void> {
-    const { inFlightMax, timeoutMs = 0 } = this.#plan;
+    const { concurrency = Infinity, timeoutMs = 0 } = this.#plan;
+    this.#cutter.flush();
     while (this.#isFull() && this.#failure === undefined) {
       const change = Promise.withResolvers<void>();
       this.#change = change;
-      const isStuck = this.#abandonedCount >= inFlightMax;
-      const cancel = isStuck ? startDeadline(timeoutMs, () => change.reject(stuckError(inFlightMax))) : undefined;
+      const isStuck = this.#abandonedCount >= concurrency;
+      const cancel = isStuck ? startDeadline(timeoutMs, () => this.end(stuckError(concurrency))) : undefined;
       await change.promise;
       cancel?.();
     }
-    if (this.#failure !== undefined) throw this.#failure.error;
   }
 
-  /** Starts the call of an item. Returns a promise if it must wait for room. Throws if the map has failed. */
-  #offer(item: unknown, index: number): Promise<void> | undefined {
+  /** Takes an item or a slice. Returns a promise if the source must wait. Throws if the map has failed. */
+  #offer(given: unknown): Promise<void> | undefined {
     this.#isReading = false;
-    const { inFlightMax } = this.#plan;
-    if (this.#isFull()) return this.#untilRoom().then(() => this.#offer(item, index));
-    if (this.#failure !== undefined) throw this.#failure.error;
-    this.#totalCount = Math.max(this.#totalCount, index + 1);
-    this.#inFlightCount += 1;
-    const call = new ItemCall(item, index, this.#receive, this.#late);
-    try {
-      call.id = this.#plan.start(item, index, call);
-    } catch (thrown) {
-      call.reject(thrown);
+    if (this.#isFull() && this.#failure === undefined) return this.#untilRoom().then(() => this.#offer(given));
+    const slice = given instanceof ItemSlice ? given : undefined;
+    if (this.#failure !== undefined) {
+      if (slice !== undefined) this.#plan.arguments.release(slice.taken);
+      throw this.#failure.error;
     }
-    if (this.#calls.push(call) > 2 * inFlightMax) this.#calls = this.#calls.filter(({ id }) => id !== undefined);
-    return undefined;
+    const index = this.#readCount;
+    this.#readCount += slice?.items.length ?? 1;
+    this.#inFlightCount += slice?.items.length ?? 1;
+    if (slice !== undefined) {
+      this.#cutter.flush();
+      this.#start(slice);
+    } else this.#addItem(given, index);
+    // A source may compute long for each item, so each thread gets its first item before the next one is read.
+    const isFirst = this.#plan.itemCount === undefined && index < this.#plan.slotCount;
+    return isFirst ? new Promise(afterMicrotasks) : undefined;
   }
+
+  #addItem(item: unknown, index: number): void {
+    const wasOpen = this.#cutter.isOpen;
+    try {
+      this.#cutter.add(item, index);
+    } catch (reason) {
+      this.#receive({ index, item, status: "rejected", reason });
+    }
+    // A slice takes the items that the source has at hand.
+    if (!wasOpen && this.#cutter.isOpen) afterMicrotasks(this.#cutter.flush);
+  }
+
+  readonly #start = (slice: ItemSlice): void => {
+    if (this.#failure !== undefined) return this.#plan.arguments.release(slice.taken);
+    const call = new SliceCall(slice, this.#receive, this.#late);
+    this.#calls.add(call);
+    try {
+      call.id = this.#plan.start(slice, call);
+    } catch (thrown) {
+      for (const offset of slice.items.keys()) call.reject(thrown, slice.index + offset);
+    }
+  };
 
   #beginRead(): void {
     if (this.#failure !== undefined) throw this.#failure.error;
@@ -208,19 +255,23 @@ class MapRun {
   }
 
   /** The outcomes of a batch are reported together, outside of the call loop and in the context of the caller. */
-  readonly #receive = (outcome: Outcome): void => {
+  readonly #receive = (outcome: Outcome, call?: SliceCall): void => {
+    if (call !== undefined && (call.openCount -= 1) === 0) this.#calls.delete(call);
     if (this.#arrived.push(outcome) === 1)
       void this.#plan.context.runInAsyncScope(() => Promise.resolve().then(this.#report));
   };
 
   readonly #report = (): void => {
+    const outcomes = this.#arrived;
+    this.#arrived = [];
     try {
-      for (const outcome of this.#arrived.splice(0)) {
+      for (const outcome of outcomes) {
         if (this.#failure !== undefined) return;
-        this.#onOutcome(outcome.status === "fulfilled" ? outcome : { ...outcome, reason: errorOfItem(outcome) });
+        this.#onOutcomes.each(outcome.status === "fulfilled" ? outcome : { ...outcome, reason: errorOfItem(outcome) });
         this.#doneCount += 1;
-        this.#plan.onProgress?.({ doneCount: this.#doneCount, totalCount: this.#totalCount });
+        this.#plan.onProgress?.({ doneCount: this.#doneCount, totalCount: this.#plan.itemCount ?? this.#readCount });
       }
+      this.#onOutcomes.after(outcomes.length);
     } catch (thrown) {
       this.end(thrown);
     }
@@ -235,28 +286,17 @@ function stuckError(concurrency: number): RuntimeError {
   );
 }
 
-/** Returns an error that names its item. Throws the errors that would fail all further items, too. */
-export function errorOfItem({
-  item,
-  index,
-  reason,
-}: Pick<Outcome, "item" | "index"> & { reason: unknown }): RuntimeError {
-  const error = RuntimeError.from(reason);
-  if (error.code === "executor-closed" || error.code === "no-workers" || error.code === "no-master") throw error;
-  const shown = inspect(item, { depth: 0, breakLength: Infinity, maxArrayLength: 3, maxStringLength: 80 });
-  const message = `${error.plainMessage}; in item ${index}, ${shown.length > 100 ? `${shown.slice(0, 100)}…` : shown}`;
-  const { code, refusal } = error;
-  const options = { itemIndex: index, ...("cause" in error && { cause: error.cause }), ...(refusal && { refusal }) };
-  return withDetails(new RuntimeError(code, message, options), ...ownDetailsOf(error));
-}
-
 /** Returns the results in the order of the items. The first failure or the signal ends all calls. */
 export async function mapItems(plan: OpenMap): Promise<unknown[]> {
   const results: unknown[] = [];
-  const run: MapRun = new MapRun(plan, (outcome) => {
-    if (outcome.status === "rejected") throw outcome.reason;
-    results[outcome.index] = outcome.value;
-    run.release();
+  const run: MapRun = new MapRun(plan, {
+    each(outcome) {
+      if (outcome.status === "rejected") throw outcome.reason;
+      // A gap would turn the array into a slow dictionary.
+      while (results.length < outcome.index) results.push(undefined);
+      results[outcome.index] = outcome.value;
+    },
+    after: (count) => run.release(count),
   });
   await run.run({ drains: false });
   return results;
@@ -268,10 +308,7 @@ export async function* eachOutcome(open: () => OpenMap): AsyncGenerator<Outcome,
   let waiting: Outcome[] = [];
   let wake: (() => void) | undefined;
   let isOver = false;
-  const run = new MapRun(plan, (outcome) => {
-    waiting.push(outcome);
-    wake?.();
-  });
+  const run = new MapRun(plan, { each: (outcome) => waiting.push(outcome), after: () => wake?.() });
   const running = run.run({ drains: true });
   const onEnd = (): void => {
     isOver = true;

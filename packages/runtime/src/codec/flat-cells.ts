@@ -15,13 +15,17 @@ export class FlatCells {
 
   /** Returns the cell after the value. undefined: the value does not fit. */
   write(flat: FlatValue, start: number): number | undefined {
-    const [numbers, text = ""] = flat;
+    const numbers = flat[0];
+    const text = flat[1] ?? "";
     const textCell = start + 2 + numbers.length;
     const end = textCell + Math.ceil(text.length / 4);
     if (flat.length > 2 || end > this.#cells.length) return undefined;
     this.#cells[start] = numbers.length;
     this.#cells[start + 1] = text.length;
-    this.#cells.set(numbers, start + 2);
+    // `set` is slow for a short array.
+    if (!Array.isArray(numbers)) this.#cells.set(numbers, start + 2);
+    else
+      for (let index = 0; index < numbers.length; index += 1) this.#cells[start + 2 + index] = numbers[index] as number;
     if (text !== "") this.#bytes.write(text, textCell * 8, "utf16le");
     return end;
   }

@@ -19,6 +19,8 @@ const tags = {
   newShape: 8,
   record: 9,
   flattened: 10,
+  items: 11,
+  bigint: 12,
 } as const;
 
 /** A string that is cut from a part keeps that part alive. */
@@ -50,13 +52,36 @@ export class Flattened {
  * Returns undefined for more than `countMax` values, and for a value with anything but primitives, dates, dense arrays
  * and plain objects. Others pass `checkTravels`.
  */
-export function flatten(value: unknown, countMax: number = Infinity): FlatValue | undefined {
-  const writer = new FlatWriter(spare ?? new Float64Array(1024), countMax);
-  // A getter may flatten another value meanwhile.
-  spare = undefined;
-  const isFlat = writer.write(value, 0);
-  if (writer.numbers.length <= spareCountMax) spare = writer.numbers;
-  return isFlat ? writer.finish() : undefined;
+export function flatten(value: unknown, countMax: number = Infinity, shapes?: WrittenShapes): FlatValue | undefined {
+  const writer = new FlatWriter(shapes);
+  return writer.writeApart(value, countMax) ? writer.finish() : writer.release();
+}
+
+/** Flattens a list item by item. The items share their shapes, but no objects. {@link unflatten} returns an array. */
+export class FlatItems {
+  readonly #writer = new FlatWriter(undefined, tags.items);
+  #count = 0;
+
+  /** The size of the numbers and the text. */
+  get byteCount(): number {
+    return this.#writer.byteCount;
+  }
+
+  /** Returns false if {@link flatten} would return undefined. The list then takes no further item. */
+  add(item: unknown, countMax: number): boolean {
+    const isFlat = this.#writer.writeApart(item, countMax);
+    if (isFlat) this.#count += 1;
+    return isFlat;
+  }
+
+  finish(): FlatValue {
+    this.#writer.numbers[1] = this.#count;
+    return this.#writer.finish();
+  }
+
+  discard(): void {
+    this.#writer.release();
+  }
 }
 
 /** The keys of records. A value has their `text` once, however many records have them. */
@@ -72,6 +97,18 @@ interface Pattern {
   /** It has the keys, and gives the further records of the shape their hidden class. */
   empty: object | undefined;
 }
+
+/**
+ * The shapes of a value, or of a series of values. Their reader must get all of them in order, with the same
+ * {@link ReadShapes}. A series ends with the first value that is not flat.
+ */
+export class WrittenShapes {
+  readonly list: Shape[] = [];
+  /** The number of the latest shape for each first key, once the shapes are many. */
+  ids: Map<string | undefined, number> | undefined;
+}
+
+export type ReadShapes = Pattern[];
 
 /** Small values often have the shapes of earlier ones, so a thread keeps this many, unless their text is long. */
 const keptShapesMax = 1_000;
@@ -97,20 +134,43 @@ class FlatWriter {
   #count = 0;
   readonly #texts: string[] = [];
   #text = "";
+  #unitCount = 0;
   /** The first objects, and all objects once they are more. */
-  readonly #firstSeen: object[] = [];
+  #firstSeen: object[] = [];
   #seen: Set<object> | undefined;
   /** Positions in `#seen`. They are listed only if an object occurs twice, because a Map takes twice the time. */
   #ids: Map<object, number> | undefined;
-  /** The shapes of this value, and the number of the latest one for each first key once they are many. */
-  readonly #shapes: Shape[] = [];
-  #shapeIds: Map<string | undefined, number> | undefined;
+  readonly #shapes: WrittenShapes;
   /** Number of further parts that the value may have. */
-  #partsLeft: number;
+  #partsLeft = 0;
 
-  constructor(numbers: Float64Array, countMax: number) {
-    this.numbers = numbers;
+  constructor(shapes: WrittenShapes = new WrittenShapes(), firstTag?: number) {
+    this.numbers = spare ?? new Float64Array(1024);
+    // A getter may flatten another value meanwhile.
+    spare = undefined;
+    this.#shapes = shapes;
+    if (firstTag !== undefined) this.#put(firstTag, 0);
+  }
+
+  get byteCount(): number {
+    return 8 * this.#count + this.#unitCount;
+  }
+
+  /** Writes a value that shares no object with the earlier ones. Leaves nothing of it if it is not flat or throws. */
+  writeApart(value: unknown, countMax: number): boolean {
+    const count = this.#count;
+    const partCount = this.#texts.length;
+    const text = this.#text;
+    if (this.#firstSeen.length > 0) this.#firstSeen = [];
+    this.#seen = this.#ids = undefined;
     this.#partsLeft = countMax - 1;
+    let isFlat = false;
+    try {
+      isFlat = this.write(value, 0);
+    } finally {
+      if (!isFlat) [this.#count, this.#texts.length, this.#text] = [count, partCount, text];
+    }
+    return isFlat;
   }
 
   write(value: unknown, depth: number): boolean {
@@ -118,12 +178,19 @@ class FlatWriter {
     if (typeof value === "string") return this.#writeString(value);
     if (typeof value === "boolean") return this.#put(tags.boolean, value ? 1 : 0);
     if (value === undefined || value === null) return this.#put(value === null ? tags.null : tags.undefined, 0);
+    if (typeof value === "bigint") return this.#writeString(value.toString(), tags.bigint);
     return typeof value === "object" && depth < depthMax && this.#writeObject(value, depth + 1);
   }
 
+  /** Leaves the memory to the next writer. */
+  release(): undefined {
+    if (this.numbers.length <= spareCountMax) spare = this.numbers;
+  }
+
   finish(): FlatValue {
+    this.release();
     if (this.#count > listedCountMax) return [this.numbers.slice(0, this.#count), ...this.#texts, this.#text];
-    // `push` would reserve twice the memory, and a map holds such a list for each item.
+    // `push` would reserve twice the memory, and each waiting call holds such a list.
     const numbers = new Array<number>(this.#count);
     for (let index = 0; index < this.#count; index += 1) numbers[index] = this.numbers[index]!;
     return this.#texts.length === 0 ? [numbers, this.#text] : [numbers, ...this.#texts, this.#text];
@@ -142,9 +209,9 @@ class FlatWriter {
     this.numbers = grown;
   }
 
-  #writeString(value: string): true {
+  #writeString(value: string, tag: number = tags.string): true {
     this.#appendText(value);
-    return this.#put(tags.string, value.length);
+    return this.#put(tag, value.length);
   }
 
   #writeFlattened(flat: FlatValue): true {
@@ -163,6 +230,7 @@ class FlatWriter {
       this.#text = "";
     }
     this.#text += value;
+    this.#unitCount += value.length;
   }
 
   #writeObject(value: object, depth: number): boolean {
@@ -207,14 +275,14 @@ class FlatWriter {
   #writeRecord(record: Readonly<Record<string, unknown>>, depth: number): boolean {
     const keys = Object.keys(record);
     if ((this.#partsLeft -= keys.length) < 0) return false;
-    const shapes = this.#shapes;
-    const id = this.#shapeIds?.get(keys[0]) ?? (this.#shapeIds ? -1 : lastShapeWith(keys[0], shapes));
+    const { list: shapes, ids } = this.#shapes;
+    const id = ids?.get(keys[0]) ?? (ids ? -1 : lastShapeWith(keys[0], shapes));
     if (id >= 0 && areSame(shapes[id]!.keys, keys)) this.#put(tags.record, id);
     else {
       const shape = shapeOf(keys);
       if (shape === undefined) return false;
-      if (shapes.push(shape) > searchedMax) this.#shapeIds ??= new Map(shapes.map((one, at) => [one.keys[0], at]));
-      this.#shapeIds?.set(keys[0], shapes.length - 1);
+      if (shapes.push(shape) > searchedMax) this.#shapes.ids ??= new Map(shapes.map((one, at) => [one.keys[0], at]));
+      this.#shapes.ids?.set(keys[0], shapes.length - 1);
       this.#appendText(shape.text);
       this.#put(tags.newShape, shape.text.length);
     }
@@ -255,21 +323,22 @@ function areSame(left: readonly string[], right: readonly string[]): boolean {
 }
 
 /** The inverse of {@link flatten}. */
-export function unflatten(flat: FlatValue): unknown {
-  return new FlatReader(flat).read();
+export function unflatten(flat: FlatValue, shapes: ReadShapes = []): unknown {
+  return new FlatReader(flat, shapes).read();
 }
 
 class FlatReader {
   readonly #flat: FlatValue;
   readonly #numbers: ArrayLike<number>;
   #objects: object[] = [];
-  #shapes: Pattern[] = [];
+  #shapes: ReadShapes;
   #position = 0;
   #part = 1;
   #offset = 0;
 
-  constructor(flat: FlatValue) {
+  constructor(flat: FlatValue, shapes: ReadShapes) {
     this.#flat = flat;
+    this.#shapes = shapes;
     this.#numbers = flat[0];
   }
 
@@ -299,6 +368,10 @@ class FlatReader {
         return this.#objects[operand];
       case tags.flattened:
         return this.#readApart();
+      case tags.items:
+        return this.#readItems(operand);
+      case tags.bigint:
+        return BigInt(this.#readString(operand | 0));
       case tags.newShape:
         return this.#readRecord(this.#shapes[this.#shapes.push(patternOf(this.#readString(operand | 0))) - 1]!);
       default:
@@ -316,6 +389,16 @@ class FlatReader {
     this.#objects = objects;
     this.#shapes = shapes;
     return value;
+  }
+
+  /** Reads values that each count their objects from 0. */
+  #readItems(count: number): unknown[] {
+    const items = new Array<unknown>(count);
+    for (let index = 0; index < count; index += 1) {
+      if (this.#objects.length > 0) this.#objects = [];
+      items[index] = this.read();
+    }
+    return items;
   }
 
   #add<T extends object>(object: T): T {

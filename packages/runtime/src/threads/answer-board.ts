@@ -1,12 +1,12 @@
 import { workerData } from "node:worker_threads";
 import { FlatCells } from "../codec/flat-cells.ts";
-import { unflatten, type FlatValue } from "../codec/flat-values.ts";
+import { flatten, unflatten, WrittenShapes, type ReadShapes } from "../codec/flat-values.ts";
 import type { LastStarted } from "./thread-messages.ts";
 
 /** A distinct name, because user code may set `workerData`, too. */
 const key = "tutti:board";
 
-const boardBytes = 256 * 1024;
+const boardBytes = 1024 * 1024;
 
 /** The first cell has the two words. */
 const firstCell = 1;
@@ -23,6 +23,9 @@ export class AnswerBoard {
   readonly #free: Int32Array;
   readonly #cells: FlatCells;
   #unread = firstCell;
+  /** The answers of a batch share their shapes. */
+  #written = new WrittenShapes();
+  #read: ReadShapes = [];
 
   constructor(memory: SharedArrayBuffer = new SharedArrayBuffer(boardBytes)) {
     this.data = { [key]: memory };
@@ -39,11 +42,15 @@ export class AnswerBoard {
   clear(): void {
     this.lastStarted[0] = 0;
     this.#unread = this.#free[0] = firstCell;
+    this.#read = [];
   }
 
-  /** Returns false if the answer does not fit. */
-  write(flat: FlatValue): boolean {
-    const end = this.#cells.write(flat, this.#free[0]!);
+  /** Returns false if the value is no plain data, or does not fit. Its batch must then write no further one. */
+  write(value: unknown): boolean {
+    const start = this.#free[0]!;
+    if (start === firstCell) this.#written = new WrittenShapes();
+    const flat = flatten(value, Infinity, this.#written);
+    const end = flat && this.#cells.write(flat, start);
     if (end !== undefined) Atomics.store(this.#free, 0, end);
     return end !== undefined;
   }
@@ -52,7 +59,7 @@ export class AnswerBoard {
   read(): readonly unknown[] {
     const values: unknown[] = [];
     for (const end = Atomics.load(this.#free, 0); this.#unread < end; this.#unread = this.#cells.endOf(this.#unread))
-      values.push(unflatten(this.#cells.read(this.#unread)));
+      values.push(unflatten(this.#cells.read(this.#unread), this.#read));
     return values;
   }
 }

@@ -22,7 +22,7 @@ test.each([
     },
   };
   const loop = new CallLoop(lane, new EventEmitter());
-  const call = { code: {}, taken: loop.arguments.take([]), index: 0 };
+  const call = { code: {}, taken: loop.arguments.take([]) };
   for (let count = 0; count < 300; count += 1) await loop.start(call, {}).result;
   sizes.length = 0;
   await Promise.all([loop.start(call, options).result, loop.start(call, options).result]);
@@ -30,18 +30,18 @@ test.each([
 });
 
 test.for(["timeoutMs", "runTimeoutMs"])("items with %s go in batches, with one note of a start", async (option) => {
-  const batches: (boolean | undefined)[][] = [];
+  const batches: unknown[][] = [];
   const lane: CallLane<object> = {
     isSerialized: false,
     slotCount: () => 1,
     prepare: (fn) => fn,
     forget: () => undefined,
     run(batch) {
-      batches.push(batch.map(({ wantsStart }) => wantsStart));
-      const answers = batch.map(() => ({ kind: "value", value: 0 }) as const);
+      batches.push(batch.map(({ args, wantsStart }) => [args, wantsStart]));
+      const answers = batch.flatMap(({ args }) => args.map((value) => ({ kind: "value", value }) as const));
       return { end: Promise.resolve({ answers, ranMs: 0 }), abandon: () => undefined };
     },
   };
   await createSubmitter(lane, new CallLoop(lane, new EventEmitter())).map([1, 2, 3, 4], String, { [option]: 60_000 });
-  expect(batches).toEqual([[true], [true, false, false]]);
+  expect(batches).toEqual([[[[1], true]], [[[2, 3, 4], true]]]);
 });

@@ -31,9 +31,9 @@ test("a call whose worker was lost runs alone and first, and fails after its las
   const [poison = -1, innocent = -1] = idsOf(batch);
   expect(batch.calls.map((call) => queue.lost(call.id))).not.toContain("failed");
   const again = queue.next() as CallBatch;
-  expect(again.calls).toEqual([{ id: poison, attempt: 1 }]);
+  expect(again.calls).toEqual([{ id: poison, count: 1, attempt: 1 }]);
   expect(queue.lost(poison)).toBe("failed");
-  expect(queue.next()?.calls).toEqual([{ id: innocent, attempt: 1 }]);
+  expect(queue.next()?.calls).toEqual([{ id: innocent, count: 1, attempt: 1 }]);
   expect(queue.succeeded(innocent)).toBe(true);
 });
 
@@ -46,15 +46,15 @@ test("calls that were cut off from batches run next, in their order and as their
   queue.remove(3);
   expect(idsOf(queue.shorten(first, 1))).toEqual([1]);
   expect(idsOf(queue.shorten(second, 1))).toEqual([5]);
-  expect(queue.next()?.calls).toEqual([2, 4, 6].map((id) => ({ id, attempt: 0 })));
+  expect(queue.next()?.calls).toEqual([2, 4, 6].map((id) => ({ id, count: 1, attempt: 0 })));
 });
 
 test("a call whose function failed is repeated up to its limit", () => {
   const queue = createCallQueue({ slotCount: () => 1, callsMax: 10 });
   queue.add({ ...plain, id: 7, retriesMax: 1 });
-  expect(queue.next()?.calls).toEqual([{ id: 7, attempt: 0 }]);
+  expect(queue.next()?.calls).toEqual([{ id: 7, count: 1, attempt: 0 }]);
   expect(queue.failed(7)).toBe("again");
-  expect(queue.next()?.calls).toEqual([{ id: 7, attempt: 1 }]);
+  expect(queue.next()?.calls).toEqual([{ id: 7, count: 1, attempt: 1 }]);
   expect(queue.failed(7)).toBe("failed");
   expect(queue.next()).toBeUndefined();
 });
@@ -113,7 +113,7 @@ test("each call ends once or is removed, and never starts after its end", () => 
 /** Returns a queue that has measured one call of each duration, and in which `calls` wait. */
 function measuredQueue(durationsMs: readonly number[], calls: readonly Partial<QueuedCall>[], slotCount = 1) {
   const queue = createCallQueue({ slotCount: () => slotCount, callsMax: 1000 });
-  for (const ms of durationsMs) queue.finished({ calls: [{ id: -1, attempt: 0 }] }, ms);
+  for (const ms of durationsMs) queue.finished({ calls: [{ id: -1, count: 1, attempt: 0 }] }, ms);
   for (const [id, call] of calls.entries()) queue.add({ ...plain, id, ...call });
   return queue;
 }
@@ -193,4 +193,21 @@ test("calls start by priority and then in their order, also after they were cut 
   queue.shorten(queue.next()!, 1);
   queue.add({ ...plain, id: 4, priority: 0 });
   expect([1, 2, 3, 4].flatMap(() => idsOf(queue.next()))).toEqual([4, 2, 3, 1]);
+});
+
+test("a slice is divided where a batch ends, and its items count for the shares of the workers", () => {
+  const divisions: number[][] = [];
+  const onDivide = (id: number, count: number): void => void divisions.push([id, count]);
+  const queue = createCallQueue({ slotCount: () => 2, callsMax: 10, onDivide });
+  queue.add({ ...plain, id: 0, count: 101 });
+  queue.finished(queue.next()!, 0.001);
+  const batch = queue.next()!;
+  expect(batch.calls).toEqual([{ id: 1, count: 50, attempt: 0 }]);
+  expect(queue.shorten(batch, 10).calls).toEqual([{ id: 1, count: 10, attempt: 0 }]);
+  expect(queue.next()!.calls).toEqual([{ id: 11, count: 40, attempt: 0 }]);
+  expect(divisions).toEqual([
+    [0, 1],
+    [1, 50],
+    [1, 10],
+  ]);
 });

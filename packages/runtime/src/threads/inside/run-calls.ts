@@ -1,6 +1,6 @@
 // The part of a task thread that runs batches of calls.
-import { errorOfAbort, type CallAbort } from "../../calls/batch-aborts.ts";
-import { callWithNotes, canBeHeld, isThenable, type CallNote } from "../../calls/call-notes.ts";
+import { coversPosition, errorOfAbort, type CallAbort } from "../../calls/batch-aborts.ts";
+import { callWithNotes, canBeHeld, isThenable, positionCountOf, type CallNote } from "../../calls/call-notes.ts";
 import { CallStop, runningCalls } from "../../calls/call-signal.ts";
 import { CallTimes } from "../../calls/call-times.ts";
 import { transfersOf, withTransfersOf } from "../../calls/moved.ts";
@@ -30,7 +30,11 @@ export type MakeFunction = (variables: CapturedValues | undefined) => readonly A
 
 type ReadyAnswer =
   | (SentAnswer & { readonly valueCount?: number })
-  | { readonly kind: "flat"; readonly flat: FlatValue };
+  | { readonly kind: "flat"; readonly flat: FlatValue }
+  /** The answer is on the board. */
+  | { readonly kind: "written" };
+
+const written: ReadyAnswer = { kind: "written" };
 
 /** A batch in progress. */
 interface Batch {
@@ -39,13 +43,44 @@ interface Batch {
   readonly send: (note: CallNote) => void;
   /** True if the size of its results is limited. */
   readonly isMeasured: boolean;
-  readonly hasSeveral: boolean;
+  /** Number of its positions. */
+  readonly size: number;
   readonly aborts: CallAbort[];
-  running: { readonly index: number; readonly stop: CallStop } | undefined;
+  /** The present position. */
+  index: number;
+  /** undefined: no function runs. */
+  stop: CallStop | undefined;
+  /** The `sentCount` of the channel, up to which answers may go to the board. undefined: they go as messages. */
+  boardSentCount: number | undefined;
+  /** True if it ends with the present position. */
+  isCut: boolean;
+}
+
+/** A call in progress. Its function and arguments are built in the run of its first item. */
+interface OpenCall {
+  readonly sent: SentCall;
+  readonly make: MakeFunction | undefined;
+  /** undefined: its function has loaded. */
+  readonly failure: ReadyAnswer | undefined;
+  built: { readonly fn: (...all: readonly unknown[]) => unknown; readonly args: readonly unknown[] } | undefined;
 }
 
 /** A result with fewer values is not too deep for the parent's stack. */
 const shallowValuesMax = 500;
+
+function failed(thrown: unknown): ReadyAnswer {
+  return { kind: "error", error: portError(thrown) };
+}
+
+function build({ sent, make }: OpenCall, { size }: Batch): NonNullable<OpenCall["built"]> {
+  const fn = make?.(sent.variables)[0] as ((...all: readonly unknown[]) => unknown) | undefined;
+  if (fn === undefined) throw new RuntimeError("invalid-argument", `the function ${sent.key} was never announced`);
+  const args =
+    sent.flatArgs === undefined
+      ? unpackClasses({ value: sent.args, classes: sent.classes })
+      : (unflatten(sent.flatArgs.flat) as unknown[]);
+  return { fn, args: sent.isShared === true && size > 1 ? copyArguments(args) : args };
+}
 
 export class CallRunner {
   /** Functions of calls, by key. */
@@ -67,97 +102,152 @@ export class CallRunner {
     this.#rules = { isSerialized: true, staysInProcess: link.isInDriver };
   }
 
-  async run({ id, calls, resultBytesMax, usesBoard, lastStarted }: CallsMessage): Promise<void> {
+  async run(message: CallsMessage): Promise<void> {
+    const { id, calls, resultBytesMax, usesBoard, lastStarted } = message;
     // This precedes `throwIfEnding`, so the parent knows which batches of an ending thread will never start.
     Atomics.store(this.#words, begunBatchWord, id);
-    const channel = this.#channel;
     const startedAtMs = performance.now();
     const started = usesBoard ? this.#board.lastStarted : lastStarted;
-    let { sentCount } = channel;
     const seen = new Set<object>();
     let resultBytes = 0;
-    let hasWaited = false;
+    const batch = this.#openBatch(message);
+    for (const sent of calls) {
+      let call: OpenCall;
+      try {
+        call = { sent, make: await this.functions.get(sent.key), failure: undefined, built: undefined };
+      } catch (thrown) {
+        call = { sent, make: undefined, failure: failed(thrown), built: undefined };
+      }
+      for (let offset = 0; offset < (sent.slice?.count ?? 1); offset += 1, batch.index += 1) {
+        const { index } = batch;
+        const pending = call.failure ?? this.#answer(call, offset, batch);
+        // An `await` takes longer than a short item.
+        const answer = pending instanceof Promise ? await pending : pending;
+        if (resultBytesMax !== undefined && (answer.kind === "value" || answer.kind === "error"))
+          resultBytes += estimateBytes(answer.kind === "value" ? answer.value : answer.error, seen);
+        const isLast = batch.isCut || index === batch.size - 1 || resultBytes > (resultBytesMax ?? Infinity);
+        if (isLast || (started && Atomics.compareExchange(started, 0, index, index + 1) < 0))
+          return this.#end(id, answer, performance.now() - startedAtMs);
+        if (answer.kind === "written") continue;
+        batch.boardSentCount = undefined;
+        if (answer.kind === "flat") this.#channel.post([id, answer.flat, -1]);
+        else this.#send(answer, (one) => ({ kind: "answered", id, answer: one }));
+      }
+    }
+  }
+
+  #openBatch({ id, calls, resultBytesMax, usesBoard }: CallsMessage): Batch {
+    const channel = this.#channel;
     const send = (note: CallNote): void => {
-      hasWaited ||= note.kind === "waiting";
-      const earlierCount = channel.sentCount;
+      batch.isCut ||= note.kind === "waiting";
+      const mayOvertake = note.kind === "started" && batch.boardSentCount === channel.sentCount;
       channel.post(withBuffers({ kind: "note", id, note } satisfies FromThread, [note]));
-      // Answers on the board may overtake this note.
-      if (note.kind === "started") sentCount += channel.sentCount - earlierCount;
+      if (mayOvertake) batch.boardSentCount = channel.sentCount;
     };
     const batch: Batch = {
       id,
       isMarked: canBeHeld(calls),
       send,
       isMeasured: resultBytesMax !== undefined,
-      hasSeveral: calls.length > 1,
+      size: positionCountOf(calls),
       aborts: [],
-      running: undefined,
+      index: 0,
+      stop: undefined,
+      boardSentCount: usesBoard ? channel.sentCount : undefined,
+      isCut: false,
     };
     this.aborts.follow(id, (abort) => {
       batch.aborts.push(abort);
-      if (batch.running?.index === abort.index) batch.running.stop.abort(errorOfAbort(abort));
+      if (coversPosition(abort, batch.index)) batch.stop?.abort(errorOfAbort(abort));
     });
-    let isOnBoard = usesBoard;
-    for (const [index, call] of calls.entries()) {
-      const answer = await this.#answer(call, index, batch);
-      if (resultBytesMax !== undefined && answer.kind !== "flat")
-        resultBytes += estimateBytes(answer.kind === "value" ? answer.value : answer.error, seen);
-      const isLast = hasWaited || index === calls.length - 1 || resultBytes > (resultBytesMax ?? Infinity);
-      if (isLast || (started && Atomics.compareExchange(started, 0, index, index + 1) < 0)) {
-        const ranMs = performance.now() - startedAtMs;
-        this.aborts.leave(id);
-        if (answer.kind === "flat") channel.post([id, answer.flat, ranMs]);
-        else this.#send(answer, (last) => ({ kind: "called", id, answers: [last], ranMs }));
-        if (ranMs < awakeRanMsMax) channel.shortWait.begin();
-        return;
+    return batch;
+  }
+
+  #end(id: number, answer: ReadyAnswer, ranMs: number): void {
+    this.aborts.leave(id);
+    if (answer.kind === "flat") this.#channel.post([id, answer.flat, ranMs]);
+    else if (answer.kind === "written") this.#channel.post({ kind: "called", id, answers: [], ranMs });
+    else this.#send(answer, (last) => ({ kind: "called", id, answers: [last], ranMs }));
+    if (ranMs < awakeRanMsMax) this.#channel.shortWait.begin();
+  }
+
+  /** Runs a plain call or an item. Returns a promise only if the function does. */
+  #answer(call: OpenCall, offset: number, batch: Batch): ReadyAnswer | Promise<ReadyAnswer> {
+    try {
+      throwIfEnding();
+      this.aborts.poll();
+      const abort = batch.aborts.find((one) => coversPosition(one, batch.index));
+      if (abort !== undefined) {
+        // The further items of the slice need no answer.
+        batch.isCut ||= coversPosition(abort, batch.index + 1);
+        throw errorOfAbort(abort);
       }
-      // An answer on the board would overtake the progress and the output that are still in the port.
-      isOnBoard &&= answer.kind === "flat" && channel.sentCount === sentCount && this.#board.write(answer.flat);
-      if (answer.kind !== "flat") this.#send(answer, (one) => ({ kind: "answered", id, answer: one }));
-      else if (!isOnBoard) channel.post([id, answer.flat, -1]);
+      batch.stop = new CallStop(this.aborts.poll);
+      Atomics.add(this.#words, functionsWord, 1);
+      const recordRun = this.#times?.start(call.sent.queuedAtMs!);
+      let pending: Promise<unknown> | undefined;
+      let result: unknown;
+      try {
+        result = this.#call(call, offset, batch);
+        if (isThenable(result)) pending = Promise.resolve(result);
+      } finally {
+        if (pending === undefined) this.#leave(batch, recordRun);
+      }
+      return pending === undefined ? this.#ready(result, batch) : this.#readyLater(pending, batch, recordRun);
+    } catch (thrown) {
+      return failed(thrown);
     }
   }
 
-  async #answer(call: SentCall, index: number, batch: Batch): Promise<ReadyAnswer> {
+  #call(call: OpenCall, offset: number, batch: Batch): unknown {
+    const { sent } = call;
+    const { fn, args } = (call.built ??= build(call, batch));
+    const invoke = (): unknown =>
+      sent.slice === undefined ? fn(...args) : fn(args[offset], sent.slice.index + offset);
+    const run = (): unknown => callWithNotes(invoke, sent, { index: batch.index, offset, send: batch.send });
+    if (sent.wantsWaiting === true) return this.#runShared(run, batch.stop!, batch);
+    runningCalls.alone = batch.stop;
+    return run();
+  }
+
+  #leave(batch: Batch, recordRun: (() => void) | undefined): void {
+    recordRun?.();
+    Atomics.sub(this.#words, functionsWord, 1);
+    batch.stop = runningCalls.alone = undefined;
+  }
+
+  async #readyLater(
+    pending: Promise<unknown>,
+    batch: Batch,
+    recordRun: (() => void) | undefined,
+  ): Promise<ReadyAnswer> {
     try {
-      const make = await this.functions.get(call.key);
-      throwIfEnding();
-      this.aborts.poll();
-      const abort = batch.aborts.find((one) => one.index === index);
-      if (abort !== undefined) throw errorOfAbort(abort);
-      const stop = new CallStop(this.aborts.poll);
-      batch.running = { index, stop };
-      Atomics.add(this.#words, functionsWord, 1);
-      const recordRun = this.#times?.start(call.queuedAtMs!);
       let value: unknown;
       try {
-        const fn = make?.(call.variables)[0] as ((...all: readonly unknown[]) => unknown) | undefined;
-        if (fn === undefined)
-          throw new RuntimeError("invalid-argument", `the function ${call.key} was never announced`);
-        const sent =
-          call.flatArgs === undefined
-            ? unpackClasses({ value: call.args, classes: call.classes })
-            : (unflatten(call.flatArgs.flat) as unknown[]);
-        const args = call.isShared === true && batch.hasSeveral ? copyArguments(sent) : sent;
-        const run = (): unknown => callWithNotes(() => fn(...args), call, { index, send: batch.send });
-        if (call.wantsWaiting !== true) runningCalls.alone = stop;
-        const result = call.wantsWaiting === true ? this.#runShared(run, stop, batch) : run();
-        value = isThenable(result) ? await result : result;
+        value = await pending;
       } finally {
-        recordRun?.();
-        Atomics.sub(this.#words, functionsWord, 1);
-        batch.running = runningCalls.alone = undefined;
+        this.#leave(batch, recordRun);
       }
-      runLazyChecks();
-      // The size of a result is estimated from its objects.
-      const flat = batch.isMeasured ? undefined : flatten(value);
-      if (flat !== undefined) return { kind: "flat", flat };
-      const packed = packResult(value, this.#rules);
-      if (packed.value !== value) withTransfersOf([value], [packed.value]);
-      return { kind: "value", ...packed };
+      return this.#ready(value, batch);
     } catch (thrown) {
-      return { kind: "error", error: portError(thrown) };
+      return failed(thrown);
     }
+  }
+
+  /** Copies a result. Throws if it cannot be sent. */
+  #ready(value: unknown, batch: Batch): ReadyAnswer {
+    runLazyChecks();
+    // The size of a result is estimated from its objects.
+    if (!batch.isMeasured) {
+      // An answer on the board would overtake the progress and the output that are still in the port.
+      const isOnBoard = batch.boardSentCount === this.#channel.sentCount && batch.index < batch.size - 1;
+      if (isOnBoard && this.#board.write(value)) return written;
+      const flat = flatten(value);
+      if (flat !== undefined) return { kind: "flat", flat };
+    }
+    const packed = packResult(value, this.#rules);
+    if (packed.value !== value) withTransfersOf([value], [packed.value]);
+    return { kind: "value", ...packed };
   }
 
   #runShared(run: () => unknown, stop: CallStop, { id, isMarked }: Batch): unknown {
@@ -166,7 +256,7 @@ export class CallRunner {
   }
 
   /** Sends an answer, or the reason why it cannot be cloned. */
-  #send(answer: Exclude<ReadyAnswer, { kind: "flat" }>, toMessage: (answer: SentAnswer) => FromThread): void {
+  #send(answer: Extract<ReadyAnswer, SentAnswer>, toMessage: (answer: SentAnswer) => FromThread): void {
     const failure = (thrown: unknown): FromThread => toMessage({ kind: "error", error: portError(thrown) });
     if (answer.kind === "error") return this.#channel.post(toMessage(answer));
     const { value, classes, valueCount = 0 } = answer;

@@ -1,0 +1,20 @@
+import { inspect } from "node:util";
+import { ownDetailsOf, withDetails } from "@tutti/stdx";
+import { RuntimeError } from "../runtime-error.ts";
+
+interface FailedItem {
+  readonly item: unknown;
+  readonly index: number;
+  readonly reason: unknown;
+}
+
+/** Returns an error that names its item. Throws the errors that would fail all further items, too. */
+export function errorOfItem({ item, index, reason }: FailedItem): RuntimeError {
+  const error = RuntimeError.from(reason);
+  if (error.code === "executor-closed" || error.code === "no-workers" || error.code === "no-master") throw error;
+  const shown = inspect(item, { depth: 0, breakLength: Infinity, maxArrayLength: 3, maxStringLength: 80 });
+  const message = `${error.plainMessage}; in item ${index}, ${shown.length > 100 ? `${shown.slice(0, 100)}…` : shown}`;
+  const { code, refusal } = error;
+  const options = { itemIndex: index, ...("cause" in error && { cause: error.cause }), ...(refusal && { refusal }) };
+  return withDetails(new RuntimeError(code, message, options), ...ownDetailsOf(error));
+}
