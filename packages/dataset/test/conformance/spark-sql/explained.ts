@@ -6,9 +6,10 @@ const reasons: Readonly<Record<string, readonly string[]>> = {
     "predicate-functions e67e17",
     "table-valued-functions 202bdf",
   ],
-  "The query has several right results: ties in mode or in the order of listagg, or OFFSET without ORDER BY.": [
+  "The query has several right results: ties in mode or in the order of listagg, or a limit without ORDER BY.": [
     ...["mode 9bacd0", "mode 553c01", "mode d58fc8"],
     ...["listagg 10560e", "listagg a4547d", "listagg 4b2660"],
+    ...["in-limit bd0b22", "in-limit 1c0702", "in-limit 1d8136", "in-limit f5fdb1", "in-limit 3b2d96"],
     ...["subquery-offset 5b3d75", "subquery-offset ad489e"],
   ],
   "Spark departs from the SQL standard: it ignores NULLS FIRST in a correlated subquery, and makes an unknown IN false.":
