@@ -86,7 +86,7 @@ export default {
       name: "cluster-wire-and-coordination-know-no-role",
       severity: "error",
       from: { path: "^packages/runtime/src/cluster/(wire|coordination)/" },
-      to: { path: "^packages/runtime/src/cluster/(driver|master|worker|web|cli)/" },
+      to: { path: "^packages/runtime/src/cluster/(driver|master|worker|cli)/" },
     },
     {
       name: "dataset-sees-only-runtime",

@@ -4,17 +4,17 @@ import type { Plugin } from "esbuild";
 import { lateFiles } from "../../scripts/build/late-files.ts";
 import { pinEntry } from "../../scripts/build/pin-entry.ts";
 import { joinChunks, packageConfig } from "../../tsup.base.ts";
-import { loadPage } from "./src/cluster/web/page.ts";
+import { loadPage } from "./src/monitor/web/page.ts";
 
 const imported = { index: "src/index.ts", internal: "src/internal.ts", "cluster/index": "src/cluster/index.ts" };
 const started = { "thread-worker": "src/threads/inside/thread-worker.ts", tutti: "src/cluster/cli/main.ts" };
 
-/** Puts the text of the masters' page in place of the module that bundles its files. */
+/** Puts the text of the monitor's page in place of the module that bundles its files. */
 const inlinePage: Plugin = {
   name: "inline-page",
   setup(build) {
-    build.onLoad({ filter: /[\\/]cluster[\\/]web[\\/]page\.ts$/ }, async () => {
-      const page = await loadPage(path.resolve("src/cluster/web/page"));
+    build.onLoad({ filter: /[\\/]monitor[\\/]web[\\/]page\.ts$/ }, async () => {
+      const page = await loadPage(path.resolve("src/monitor/web/page"));
       return { contents: `export const loadPage = async () => ${JSON.stringify(page)};`, loader: "ts" };
     });
   },

@@ -262,10 +262,10 @@ export const stressSuites: readonly Suite[] = [
   {
     kind: "stress",
     name: "browser",
-    about: "the masters' page in Chromium beside the commands, on an old cluster and while masters and workers fail",
+    about: "the web page in Chromium: of a program on threads, of an old cluster, and while masters and workers fail",
     program: "packages/runtime/test/browser/main.ts",
     tools: ["chromium"],
-    sample: "--only life --sample",
+    sample: "--only threads",
     nightly: "",
   },
   {

@@ -333,6 +333,14 @@ export const suites: readonly Suite[] = [
   },
   {
     kind: "interop",
+    name: "notebook",
+    about: 'the page "Notebooks and the REPL" in the Jupyter kernel of Deno, and in the REPL of Node.js',
+    program: "e2e/notebook/check-notebook.ts",
+    tools: ["venv"],
+    nightly: "",
+  },
+  {
+    kind: "interop",
     name: "recipes",
     about: 'the page "In your project" with bundlers, test runners, Bun and Deno',
     program: "e2e/recipes/test-recipes.ts",

@@ -5,8 +5,11 @@ import {
   type EventSource,
   type Executor,
   type JobEvents,
+  type MonitorOptions,
   type StateOptions,
+  type WebAddress,
 } from "@tutti/runtime";
+import { openMonitor } from "@tutti/runtime/internal";
 import { kinds } from "@tutti/stdx";
 import { contextClosed } from "./base/aborted.ts";
 import { checkArguments } from "./base/call-checks.ts";
@@ -32,7 +35,7 @@ import type { Accumulator } from "./rdd/accumulator.ts";
 import type { Rdd } from "./rdd/api/rdd.ts";
 
 /** Options of a context: the place where jobs and queries run, and their memory. */
-export interface ContextOptions extends StateOptions {
+export interface ContextOptions extends StateOptions, MonitorOptions {
   /** Number of worker threads that run jobs. Default: 0, jobs run in this thread. Spark: `local[N]`. */
   readonly threads?: number;
   /** With `threads`: memory for rows between stages. More rows are spilled to files. See `createThreadExecutor`. */
@@ -183,6 +186,8 @@ const checkContextOptions: OptionChecker<ContextOptions> = optionChecker<Context
     sqlDialect: true,
     conventions: true,
     catalog: true,
+    web: true,
+    eventLog: kinds.text,
   },
   { bare: "threads", aliases: { master: "threads" } },
 );
@@ -191,6 +196,8 @@ const checkContextOptions: OptionChecker<ContextOptions> = optionChecker<Context
 export interface Context extends FrameSource, AsyncDisposable {
   /** Events of queries, jobs, stages and tasks, for progress and logs. */
   readonly events: EventSource<JobEvents>;
+  /** Address of the web page of this context or of its executor. undefined: neither has the option `web`. */
+  readonly webAddress?: WebAddress | undefined;
   /** Creates an RDD from a copy of the elements, in partitions of equal size. */
   parallelize<T>(elements: Iterable<T>, options?: SourceOptions): Rdd<T>;
   /**
@@ -301,14 +308,26 @@ export function openContext(options: ContextOptions, warnings: ContextWarnings):
     startStream: (...call) =>
       keepingCallSite(async () => (await import("./streaming/start-query.ts")).startQuery(...call)),
     explainStream: async (...call) => (await import("./streaming/explain-state.ts")).explainState(...call),
-    ...(executor.reportStream !== undefined && { reportStream: executor.reportStream }),
   });
+  const monitor = monitorFor(executor, options);
   const close = afterCommands(async () => {
     isClosed = true;
-    await release();
-    if (ownsExecutor) await executor.close();
+    try {
+      await release();
+      if (ownsExecutor) await executor.close();
+    } finally {
+      await monitor?.close();
+    }
   });
-  return { ...members, close, [Symbol.asyncDispose]: close };
+  return { ...members, webAddress: monitor?.webAddress ?? executor.webAddress, close, [Symbol.asyncDispose]: close };
+}
+
+function monitorFor(executor: Executor, options: ContextOptions): ReturnType<typeof openMonitor> {
+  try {
+    return openMonitor(executor, options);
+  } catch (thrown) {
+    throw DatasetError.from(thrown);
+  }
 }
 
 function sqlAccessOf({

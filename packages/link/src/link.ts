@@ -33,6 +33,8 @@ export interface Link {
    * dropped; the listener learns that through `down`. Throws `frame-too-large`.
    */
   send(frame: Uint8Array): void;
+  /** Passes the frames of this turn to the system at once, because the process may end before the turn does. */
+  flush?(): void;
   /** Stops or continues to read. Frames that have arrived are still delivered. A paused link detects no silence. */
   setPaused?(isPaused: boolean): void;
   /** Ends the link once all frames are sent. */
@@ -131,7 +133,7 @@ export class SocketLink implements Link {
     if (this.#isFlushDue) return;
     this.#isFlushDue = true;
     // After all promises that are settled now, because their frames go into the same packet.
-    queueMicrotask(() => process.nextTick(() => this.#flush()));
+    queueMicrotask(() => process.nextTick(() => this.flush()));
   }
 
   setPaused(isPaused: boolean): void {
@@ -143,7 +145,7 @@ export class SocketLink implements Link {
   close(): void {
     this.setPaused(false);
     if (this.#isClosing || this.#downReason !== undefined) return;
-    this.#flush();
+    this.flush();
     this.#isClosing = true;
     this.#socket.end();
     // The other side also closes. If it does not, the link ends with `silent`.
@@ -179,7 +181,7 @@ export class SocketLink implements Link {
     }
   }
 
-  #flush(): void {
+  flush(): void {
     this.#isFlushDue = false;
     if (this.#downReason !== undefined || this.#frames.length === 0) return;
     const frames = this.#frames;

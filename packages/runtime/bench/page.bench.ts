@@ -5,11 +5,12 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { createInterface } from "node:readline";
 import { openBrowser, type Benchmark, type BenchmarkCase } from "@tutti/testkit";
-import { EventLog } from "../src/cluster/master/event-log.ts";
-import { openHistory } from "../src/cluster/summary/history.ts";
-import type { PageView } from "../src/cluster/summary/page-view.ts";
-import { viewMaster } from "../src/cluster/summary/view-summary.ts";
-import { startWebServer, type WebSource } from "../src/cluster/web/web-server.ts";
+import { createExecutor, type Executor } from "../src/index.ts";
+import { EventLog } from "../src/monitor/event-log.ts";
+import { openHistory } from "../src/monitor/summary/history.ts";
+import type { PageView } from "../src/monitor/summary/page-view.ts";
+import { viewLive } from "../src/monitor/summary/view-summary.ts";
+import { startWebServer, type WebSource } from "../src/monitor/web/web-server.ts";
 import { addressOf, ClusterPage } from "../test/browser/cluster-page.ts";
 import { emptyJob } from "../test/browser/jobs.ts";
 import { eventsOfJob, startOfTerm } from "../test/cluster/made-up-events.ts";
@@ -40,7 +41,7 @@ async function serve(view: WebSource["view"]): Promise<{ readonly url: string; c
 }
 
 function masterView(log: EventLog): WebSource["view"] {
-  return (query) => viewMaster(log, query, { source: { kind: "live" }, workers: undefined });
+  return (query) => viewLive(log, query, { source: { kind: "live" }, workers: undefined });
 }
 
 /** Loads the page with the details of a job of 1,000 tasks, until they are painted. */
@@ -152,7 +153,38 @@ function slowdownCase(page: ClusterPage, cleanups: Cleanups): BenchmarkCase {
   };
 }
 
-/** `npm run bench -- page --rounds 3`: the cost of the masters' page. It needs Chromium. */
+/** Runs jobs on two threads, with the option `web` and an open page, and without both. */
+function threadsCase(page: ClusterPage, cleanups: Cleanups): BenchmarkCase {
+  const [watched, plain] = [createExecutor({ threads: 2, web: { port: 0 } }), createExecutor({ threads: 2 })];
+  cleanups.push(() => Promise.all([watched.close(), plain.close()]));
+  let lastMs = 0;
+  const run = async (executor: Executor, jobCount: number): Promise<void> => {
+    const startMs = performance.now();
+    for (let count = 0; count < jobCount; count += 1) await executor.run(emptyJob("rows", 1000));
+    lastMs = performance.now() - startMs;
+  };
+  return {
+    name: "50 jobs of 1,000 tasks on threads, with the option web and an open page",
+    unit: "tasks",
+    unitCount: 50_000,
+    reference: "same without both",
+    targetRatioMax: 1.1,
+    hasCpuRatio: false,
+    async runOurs() {
+      await run(watched, 1);
+      await page.load(`http://127.0.0.1:${watched.webAddress?.port}`);
+      await run(watched, 50);
+    },
+    async runReference() {
+      await page.browser.open("about:blank");
+      await run(plain, 1);
+      await run(plain, 50);
+    },
+    lastTimeMs: () => lastMs,
+  };
+}
+
+/** `npm run bench -- page --rounds 3`: the cost of the web page. It needs Chromium. */
 export const benchmark: Benchmark = {
   name: "page",
   async open() {
@@ -173,6 +205,7 @@ export const benchmark: Benchmark = {
     return {
       cases: [
         slowdownCase(page, cleanups),
+        threadsCase(page, cleanups),
         loadCase("load the page of a master after a million events", page, {
           open: () => masterView(oldLog()),
           cleanups,

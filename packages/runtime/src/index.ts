@@ -64,9 +64,11 @@ export { createThreadExecutor, type ThreadExecutorOptions } from "./executor/thr
 export type { EventSource, Executor } from "./executor/executor.ts";
 export type { CloseOptions } from "./calls/open-work.ts";
 export type { JobResult, RunOptions } from "./jobs/job-result.ts";
-export { traceJobs, type TraceJobsOptions } from "./telemetry/trace-jobs.ts";
-export { showProgress, type ProgressStream } from "./progress/show-progress.ts";
-export type { JobEvents, JobFailure, StageOutline, TaskMeasures } from "./core/job-events.ts";
+export { traceJobs, type TraceJobsOptions } from "./monitor/trace-jobs.ts";
+export { showProgress, type ProgressStream } from "./monitor/show-progress.ts";
+export type { MonitorOptions, WebAddress } from "./monitor/monitor-options.ts";
+export type { JobEvents, JobFailure, StageOutline, TaskMeasures, WorkCounts } from "./core/job-events.ts";
+export type { FunctionTime, PlanLine, QueryProfile } from "./core/query-profile.ts";
 export type { StreamBatchReport, StreamReport } from "./core/stream-report.ts";
 export type {
   AnyFunction,

@@ -16,7 +16,9 @@ export { deserializeValue } from "./codec/deserialize-value.ts";
 export { CollectionPacer } from "./blocks/collection-pacer.ts";
 export { stateOfInstance } from "./codec/registered-classes.ts";
 export { registerValueClass } from "./codec/value-classes.ts";
-export { reviveError } from "./jobs/portable-error.ts";
+export { reviveError, thrownText } from "./jobs/portable-error.ts";
+export { describeFailure } from "./jobs/job-errors.ts";
+export { openMonitor } from "./monitor/open-monitor.ts";
 export { ownPlatform } from "./hosted/check-platform.ts";
 export { createHostedDriver } from "./hosted/hosted-driver.ts";
 export { openHostedTasks } from "./hosted/hosted-tasks.ts";
@@ -29,3 +31,4 @@ export type { HostedProgram, HostedReport, HostedStage, Platform } from "./hoste
 export type { HostedCode, HostedDriver, HostedJob } from "./hosted/hosted-driver.ts";
 export type { HostedTask, HostedTasks } from "./hosted/hosted-tasks.ts";
 export type { PinnedFunctions } from "./shipping/closure/rebuild/pin-functions.ts";
+export type { WatchedRunOptions } from "./jobs/job-result.ts";

@@ -14,7 +14,7 @@ import {
 import { EventEmitter } from "eventemitter3";
 import { afterEach, expect, onTestFinished, test } from "vitest";
 import type { JobEvents } from "../src/core/job-events.ts";
-import { createExecutor, createInProcessExecutor, traceJobs, type JobGraph } from "../src/index.ts";
+import { createExecutor, createInProcessExecutor, createPool, traceJobs, type JobGraph } from "../src/index.ts";
 import { startLocalCluster, type LocalCluster } from "./cluster/local-cluster.ts";
 
 let cluster: LocalCluster | undefined;
@@ -175,4 +175,36 @@ test("the span of a query is below the span that is active at its start", async 
     status: { code: SpanStatusCode.ERROR },
     attributes: { "tutti.rows": 2, "tutti.queued_ms": 4, "error.type": "timeout" },
   });
+});
+
+test("calls, maps and the calls of actors have spans, and a failed one has its cause", async () => {
+  const { tracer, kept } = keepingTracer();
+  await using pool = createPool({ threads: 0 });
+  const stop = await traceJobs(pool.events, { tracer });
+  await pool.map([1, 2], function double(x) {
+    return 2 * x;
+  });
+  await pool.submit(() => JSON.parse("{")).catch(() => undefined);
+  await using actor = await pool.spawn(
+    class Counter {
+      next(): number {
+        return 1;
+      }
+    },
+  );
+  await actor.methods.next();
+  expect(kept.map(({ name, endMs }) => [name, endMs !== undefined])).toEqual([
+    ["map(double)", true],
+    ["submit", true],
+    ["Counter.next", true],
+  ]);
+  expect(kept[0]?.attributes).toMatchObject({
+    "tutti.items": 2,
+    "tutti.label": expect.stringMatching(/ at telemetry/),
+  });
+  expect(kept[1]).toMatchObject({
+    status: { code: SpanStatusCode.ERROR, message: expect.stringContaining("JSON") },
+    attributes: { "error.type": "task-failed" },
+  });
+  stop();
 });

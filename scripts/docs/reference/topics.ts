@@ -109,7 +109,11 @@ const runtime: readonly TopicGroup[] = [
       "values",
       /broadcast|closures|^mov|^transfer|^export|Bindings|ModuleReference|perThread|registerClass|ClassCodec/i,
     ],
-    ["Observe jobs", "events", /Progress|trace|Event|Failure|Outline|Measures|Report/i],
+    [
+      "Observe jobs",
+      "events",
+      /Progress|trace|Event|Failure|Outline|Measures|Report|Monitor|WebAddress|WorkCounts|Profile|PlanLine|FunctionTime/i,
+    ],
     ["Define stages and tasks", "jobs"],
     ["Handle errors", "errors", /Error|Refusal/],
   ),

@@ -7,7 +7,9 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { startDeadline } from "@tutti/stdx";
 import { sessionOf } from "../frame/data-frame-handle.ts";
 import { QueryStop } from "../streaming/query-stop.ts";
-import { clusterReporter, type ClusterReporter } from "../streaming/report-to-cluster.ts";
+import { withJobName } from "../base/queries/job-label.ts";
+import { PhaseClock } from "../frame/streams/stream-status.ts";
+import { streamReporter, type StreamReporter } from "../streaming/stream-reporter.ts";
 import { Backlog, type Cut } from "./backlog.ts";
 import { StreamCheckpoint } from "./checkpoint/stream-checkpoint.ts";
 import { countElements } from "./source-reader.ts";
@@ -17,7 +19,8 @@ import { reportLoss } from "../base/warnings/report-loss.ts";
 export class StreamRun {
   readonly #graph: StreamGraph;
   readonly #stop: QueryStop = new QueryStop({}, () => this.#wake());
-  readonly #cluster: ClusterReporter;
+  readonly #reporter: StreamReporter;
+  readonly #phases: PhaseClock = new PhaseClock();
   #wake: () => void = () => undefined;
   #checkpoint: StreamCheckpoint | undefined;
   /** undefined: the program has no receiver, so a batch reads its input when it starts. */
@@ -29,14 +32,15 @@ export class StreamRun {
   #isEnded = false;
   readonly finished: Promise<void>;
 
-  /** `name`: for the page of a cluster. undefined: it is derived from the sources. */
+  /** `name`: for the web page. undefined: it is derived from the sources. */
   constructor(graph: StreamGraph, name: string | undefined) {
     this.#graph = graph;
     const { streams, host } = sessionOf(graph.tutti.rangeFrame(0, 0));
     const sources = [...new Set(graph.neededReaders.map((reader) => reader.name))].join(", ") || "queueStream";
-    this.#cluster = clusterReporter({ stream: randomUUID(), name: name ?? `DStream of ${sources}` }, host.reportStream);
-    this.finished = this.#run();
-    this.#cluster.endWith(this.finished);
+    const about = { stream: randomUUID(), name: name ?? `DStream of ${sources}`, action: "start" };
+    this.#reporter = streamReporter(about, host.streamWatch);
+    this.finished = name ? withJobName(name, () => this.#run()) : this.#run();
+    this.#reporter.follow(this.finished, () => Promise.resolve(this.#phases.statusWith([])));
     streams.stopAtClose(() => {
       this.#drains ||= !this.#stop.isRequested;
       return this.#stop.request(this.finished);
@@ -140,17 +144,20 @@ export class StreamRun {
     const startMs = performance.now();
     const { readers, neededReaders, outputs } = this.#graph;
     const { signal } = this.#stop;
+    this.#phases.enter("reading");
     for (const [reader, steps] of cut) reader.give(steps);
     if (this.#checkpoint !== undefined) {
       for (const reader of neededReaders) await reader.fixInput();
       signal.throwIfAborted();
       await this.#checkpoint.start(batch);
     }
+    this.#phases.enter("writing");
     for (const output of outputs) {
       signal.throwIfAborted();
       await this.#stop.writing(() => output.run(batch));
     }
     signal.throwIfAborted();
+    this.#phases.enter("committing");
     if (this.#checkpoint !== undefined) await this.#checkpoint.commit(batch);
     this.#batch = batch + 1;
     const inputRows = neededReaders.reduce(
@@ -158,8 +165,9 @@ export class StreamRun {
       this.#graph.queuedRowCount,
     );
     this.#graph.queuedRowCount = 0;
-    this.#cluster.add({ batch, inputRows, durationMs: performance.now() - startMs });
+    this.#reporter.add({ batch, inputRows, durationMs: performance.now() - startMs });
     for (const reader of readers) await reader.endBatch();
+    this.#phases.enter("waiting");
   }
 
   async #sleep(delayMs: number): Promise<void> {

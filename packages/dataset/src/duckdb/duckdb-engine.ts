@@ -230,10 +230,6 @@ export class DuckDbEngine implements FrameEngine {
         }
         case "text":
           return await host.withConnection((connection) => host.compile(plan, connection, { attempt }), run.scope);
-        case "profile": {
-          const rows = await host.execute(plan, (sql, connection) => connection.rows(`EXPLAIN ANALYZE ${sql}`), run);
-          return rows.map((row) => row[1] as string).join("\n");
-        }
       }
     });
   }

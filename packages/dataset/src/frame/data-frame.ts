@@ -62,7 +62,7 @@ export interface QueryProgress {
   readonly share: number;
   /** `rowsDone` of `rowsTotal` rows have been read from files and tables. */
   readonly rowsDone: number;
-  /** The engine's estimate of all rows to read. 0: it is unknown, as for CSV, JSON and text, so use `share`. */
+  /** The engine's estimate of all rows to read. 0: it is unknown, as for CSV, JSON, text and partitioned queries; use `share`. */
   readonly rowsTotal: number;
   /**
    * Set while files of other machines are copied to this one, before their rows are read, and while functions are
@@ -113,7 +113,8 @@ export interface ArrowOptions extends QueryOptions {
 export interface ExplainOptions extends QueryOptions {
   /** True to show the engine's SQL. */
   readonly sql?: boolean;
-  /** True to run the query and show the engine's plan with times and rows. */
+  /** True to run the query on its executor, and show the rows and the time of each operator and UDF. On Spark, it shows
+   * only the total time. */
   readonly analyze?: boolean;
   /** True to show the plan after each pass of the planner that changes it. */
   readonly verbose?: boolean;

@@ -6,6 +6,7 @@ import { callUser } from "../base/warnings/context-warnings.ts";
 import { DatasetError, asMaybeApplied } from "../base/dataset-error.ts";
 import { objectBuilder } from "../base/values/object-builder.ts";
 import type { QueryScope } from "../base/queries/query-scope.ts";
+import { QueryProfiler } from "../base/queries/query-profiler.ts";
 import { shorten } from "../base/shorten.ts";
 import { withoutOrigins } from "../plan/nodes/aliases.ts";
 import type { ColumnBatch } from "../plan/types/column-batch.ts";
@@ -33,12 +34,14 @@ import {
   checkQueryOptions,
   checkShowOptions,
 } from "./frame-options.ts";
+import { profileText } from "./profile-text.ts";
+import { drawHtmlTable } from "../values/html-table.ts";
 import { registerFrame } from "./frame-plan.ts";
 import { drawRecords, drawTable } from "../values/draw-table.ts";
 import { jsonText, jsonValue, localTimestampsAsText } from "../values/json-rows.ts";
 import { oneByOne } from "../values/one-by-one.ts";
 import type { ExplainDetail } from "./session/frame-engine.ts";
-import type { FrameSession, PreparedQuery } from "./session/frame-session.ts";
+import type { FrameSession } from "./session/frame-session.ts";
 import type { FrameSource } from "./session/frame-source.ts";
 import type { QueryCall, RunningQuery } from "./session/running-query.ts";
 import { readsStream, streamBatches } from "./session/stream-batches.ts";
@@ -55,6 +58,9 @@ interface RowForm {
 
 /** Above this number of rows, `collect` prints a warning. */
 const warningRows = 10_000_000;
+
+const displayedRowsMax = 20;
+const jupyterDisplay: unique symbol = Symbol.for("Jupyter.display");
 
 /** The methods that run a query. */
 export abstract class FrameActions {
@@ -116,13 +122,9 @@ export abstract class FrameActions {
       });
       parts.push(`== Optimized ==\n${explainPlan(resolved)}`);
       const engine = await this.session.host.engine();
-      const unprepared = { engine, plan: resolved, run: { scope, local: this.session.presentRowsOf(resolved) } };
-      const add = async (
-        title: string,
-        detail: ExplainDetail,
-        { plan, run }: PreparedQuery = unprepared,
-      ): Promise<void> => {
-        const text = await engine.explain(plan, detail, run);
+      const run = { scope, local: this.session.presentRowsOf(resolved) };
+      const add = async (title: string, detail: ExplainDetail): Promise<void> => {
+        const text = await engine.explain(resolved, detail, run);
         if (text !== undefined) parts.push(`== ${title} ==\n${text}`);
       };
       if (readsStream(this.plan))
@@ -130,9 +132,18 @@ export abstract class FrameActions {
       await add("Tables", "tables");
       await add("Stages", "stages");
       if (sql) await add(engine.textTitle, "text");
-      if (analyze) await add("Engine", "profile", await this.session.prepare(query, resolved));
+      if (analyze) parts.push(`== Profile ==\n${await this.#profile(query, resolved)}`);
       return parts.join("\n\n");
     });
+  }
+
+  /** Runs a query where its actions would run, and drops the rows. */
+  async #profile(query: RunningQuery, resolved: ResolvedPlan): Promise<string> {
+    const profiler = (query.scope.profiler ??= new QueryProfiler());
+    const startedMs = performance.now();
+    const { engine, plan, run } = await this.session.prepare(query, resolved);
+    for await (const batch of engine.run(plan, { ...run, isAnalyzed: true })) query.rowCount += batch.rowCount;
+    return profileText(profiler.read(), performance.now() - startedMs);
   }
 
   async show(given?: ShowOptions | number): Promise<void> {
@@ -155,6 +166,20 @@ export abstract class FrameActions {
       (vertical ? drawRecords : drawTable)({ schema, rows: shown, truncate }) +
         (isCut ? `\nonly the first ${rows} rows` : ""),
     );
+  }
+
+  /** Jupyter's kernel for Deno shows the result of this method for the last expression of a cell. */
+  async [jupyterDisplay](): Promise<Record<"text/html" | "text/plain", string>> {
+    const schema = await this.schema();
+    const isStream = readsStream(this.plan);
+    const found = isStream ? [] : await this.#take("display", displayedRowsMax + 1, {});
+    const rows = found.slice(0, displayedRowsMax).map((row) => schema.map(({ name }) => row[name]));
+    const cut = found.length > rows.length ? `only the first ${rows.length} rows` : "";
+    const note = isStream ? "a stream has no first rows; start it with writeTo" : cut;
+    return {
+      "text/html": drawHtmlTable({ schema, rows, truncate: 100 }, note),
+      "text/plain": `${drawTable({ schema, rows, truncate: 20 })}\n${note}`.trimEnd(),
+    };
   }
 
   async collect(options?: CollectOptions): Promise<AnyRow[]> {
@@ -226,11 +251,14 @@ export abstract class FrameActions {
 
   toLocalIterator(options?: QueryOptions): AsyncIterableIterator<AnyRow> {
     const checked = checkQueryOptions("toLocalIterator", options);
-    return oneByOne((left) => this.#batchesAsTheyCome(checked, left));
+    const label = this.session.host.observer?.labelOf("toLocalIterator");
+    return oneByOne((left) =>
+      this.#batchesAsTheyCome({ name: "toLocalIterator", label, plan: this.plan, options: checked }, left),
+    );
   }
 
   [Symbol.asyncIterator](): AsyncIterator<AnyRow> {
-    return oneByOne((left) => this.#batchesAsTheyCome({}, left));
+    return this.toLocalIterator();
   }
 
   batches(options?: QueryOptions): AsyncGenerator<AnyRow[]> {
@@ -238,12 +266,12 @@ export abstract class FrameActions {
   }
 
   /** Like `batches`, and also for a stream. */
-  #batchesAsTheyCome(options: QueryOptions, left: AbortSignal): AsyncGenerator<AnyRow[]> {
+  #batchesAsTheyCome(call: QueryCall, left: AbortSignal): AsyncGenerator<AnyRow[]> {
     const { session, plan } = this;
-    if (!readsStream(plan)) return this.iterate("toLocalIterator", options);
+    if (!readsStream(plan)) return session.queries.iterate(call, (query) => this.#rows(query, {}));
     // A loop over a stream ends by `left`, without an error. The wrapper keeps its `return` from aborting the query.
     return (async function* () {
-      yield* session.queries.iterate({ name: "toLocalIterator", plan, options }, ({ signal }) =>
+      yield* session.queries.iterate(call, ({ signal }) =>
         streamBatches<AnyRow>({ leaving: left, closing: session.streams.closing }, (target) =>
           session.host.startStream(session, plan, { target, options: { signal } }),
         ),

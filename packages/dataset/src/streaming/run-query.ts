@@ -1,12 +1,13 @@
 import { setTimeout as delay } from "node:timers/promises";
-import type { StreamReport } from "@tutti/runtime";
 import { timerMsMax } from "@tutti/stdx";
 import { contextClosed } from "../base/aborted.ts";
 import { callUser } from "../base/warnings/context-warnings.ts";
 import { extendMessage } from "../base/extend-message.ts";
 import { asMaybeApplied } from "../base/dataset-error.ts";
 import { type ActiveStreams, streamLabel } from "../frame/session/active-streams.ts";
-import { clusterReporter } from "./report-to-cluster.ts";
+import { withJobName } from "../base/queries/job-label.ts";
+import type { StreamWatch } from "../frame/session/frame-host.ts";
+import { streamReporter } from "./stream-reporter.ts";
 import { BatchSequence, type SequenceParts } from "./batch-sequence.ts";
 import { storePlaces } from "./checkpoint/source-places.ts";
 import { QueryStop } from "./query-stop.ts";
@@ -24,8 +25,7 @@ export interface QueryParts extends SequenceParts {
   readonly outputs: readonly string[];
   readonly streams: ActiveStreams;
   readonly checkStates: (report: StreamProgress) => void;
-  /** Shows the progress to those who watch the executor. */
-  readonly report: ((report: StreamReport) => void) | undefined;
+  readonly watch: StreamWatch;
 }
 
 /** How often the query asks sources that do not report new rows. */
@@ -96,7 +96,7 @@ class RunningQuery {
     this.#parts = parts;
     this.#options = options;
     this.#lagReaders = parts.sources.map(({ source }) => lagReader(source));
-    const cluster = clusterReporter({ stream: parts.id, name: options.name }, parts.report);
+    const reporter = streamReporter({ stream: parts.id, name: options.name, action: "writeTo" }, parts.watch);
     this.#stop = new QueryStop(options, () => this.#wake.abort(wakeReason));
     this.#batches = new BatchSequence(parts, {
       options,
@@ -104,7 +104,7 @@ class RunningQuery {
       phases: this.#phases,
       onProgress: (report) => {
         this.progress.add(report);
-        cluster.add(report);
+        reporter.add(report);
         parts.checkStates(report);
         callUser(() => options.onProgress?.(report));
       },
@@ -112,7 +112,8 @@ class RunningQuery {
     const isNew = parts.log.startedBatch === -1 && !this.#stop.isRequested;
     this.prepared = Promise.all(parts.sources.map(async ({ source }) => isNew && (await source.prepare?.())));
     const abandoning = this.#stop.abandoned.then(() => this.#abandon());
-    this.finished = Promise.race([this.#run(), abandoning])
+    const running = options.name ? withJobName(options.name, () => this.#run()) : this.#run();
+    this.finished = Promise.race([running, abandoning])
       .then(async () => {
         if (!this.#stop.isCutByClose) return;
         const count = await abandoning;
@@ -134,7 +135,7 @@ class RunningQuery {
       () => end(false),
       () => end(true),
     );
-    cluster.endWith(this.finished);
+    reporter.follow(this.finished, () => this.status());
   }
 
   async status(): Promise<StreamStatus> {

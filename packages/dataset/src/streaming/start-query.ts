@@ -114,7 +114,7 @@ async function start(
       sources,
       sinks,
       outputs,
-      report: session.host.reportStream,
+      watch: session.host.streamWatch,
       reached,
       checkStates,
       streams: session.streams,

@@ -1,7 +1,7 @@
 import { isNumeric, type Schema } from "../plan/types/data-type.ts";
 import { jsonText } from "./json-rows.ts";
 
-interface TableParts {
+export interface TableParts {
   readonly schema: Schema;
   readonly rows: readonly (readonly unknown[])[];
   /** 0 cuts nothing. */
@@ -62,7 +62,7 @@ function wrapped(text: string, widthMax: number): readonly string[] {
   return lines;
 }
 
-function cellText(value: unknown): string {
+export function cellText(value: unknown): string {
   if (value === null || value === undefined) return "NULL";
   if (typeof value === "string") return value.replaceAll("\n", "\\n").replaceAll("\r", "\\r").replaceAll("\t", "\\t");
   return valueText(value);
@@ -77,7 +77,7 @@ export function valueText(value: unknown): string {
   return text.startsWith('"') ? (JSON.parse(text) as string) : text;
 }
 
-function cut(text: string, truncate: number): string {
+export function cut(text: string, truncate: number): string {
   const characters = Array.from(text);
   return truncate === 0 || characters.length <= truncate
     ? text

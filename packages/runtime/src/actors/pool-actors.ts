@@ -1,5 +1,8 @@
 import { kinds, type OptionNames, showValue, warnLate, whenUnreachable } from "@tutti/stdx";
 import { checkOptions } from "../call-checks.ts";
+import { ObservedWork, workName } from "../calls/observed-work.ts";
+import type { EventEmitter } from "eventemitter3";
+import type { JobEvents } from "../core/job-events.ts";
 import { callsMax } from "../calls/call-loop.ts";
 import type { Limits } from "../calls/follow-signals.ts";
 import type { AnyFunction } from "../core/job.ts";
@@ -10,6 +13,7 @@ import type { Actor, ActorCallOptions, PoolCallOptions } from "./actor.ts";
 import { ActorCalls } from "./remote/actor-calls.ts";
 import { HostGroup } from "./remote/host-group.ts";
 import { RemoteActor } from "./remote/remote-actor.ts";
+import { readResult } from "./remote/stream-reader.ts";
 import { RemoteStream } from "./remote/remote-stream.ts";
 
 const drainMsDefault = 30_000;
@@ -27,8 +31,10 @@ export class PoolActors {
   readonly #shared: ActorCalls;
   readonly #actors: HostGroup;
   readonly #streams: HostGroup;
+  readonly #emitter: EventEmitter<JobEvents>;
 
-  constructor(lane: ActorLane, queuedMax: number | undefined) {
+  constructor(lane: ActorLane, queuedMax: number | undefined, emitter: EventEmitter<JobEvents>) {
+    this.#emitter = emitter;
     this.#shared = new ActorCalls(lane, Math.min(queuedMax ?? callsMax, callsMax));
     this.#actors = new HostGroup(lane);
     this.#streams = new HostGroup(lane);
@@ -43,10 +49,18 @@ export class PoolActors {
     checkStart("spawn", Class, options);
     const shared = this.#shared;
     const code = shared.lane.prepare(Class);
+    const emitter = this.#emitter;
+    const isObserved = emitter.listenerCount("workStarted") > 0;
+    const work = isObserved ? new ObservedWork(emitter, "actor", workName("spawn", Class)) : undefined;
     try {
       const { concurrency = 1 } = options;
       const actor = new RemoteActor({ shared, group: this.#actors, name: Class.name || "Actor", concurrency });
-      return handleOf(actor, await actor.start(code, args, options), closerOf(actor, shared.lane));
+      const list = await actor.start(code, args, options);
+      if (work !== undefined) endAtStop(work, actor);
+      return handleOf(actor, { list, emitter, work, closeUnreachable: closerOf(actor, shared.lane) });
+    } catch (error) {
+      work?.end({ error });
+      throw error;
     } finally {
       code.forget();
     }
@@ -56,10 +70,10 @@ export class PoolActors {
     checkStart("stream", fn, options);
     const shared = this.#shared;
     shared.checkRoom(this.#streams.residentCount - shared.lane.hostsMax, "streams are open beyond one for each thread");
-    return new RemoteStream(shared, this.#streams, shared.lane.prepare(fn), fn.name || "the generator").start(
-      args,
-      options,
-    );
+    const stream = new RemoteStream(shared, this.#streams, shared.lane.prepare(fn), fn.name || "the generator");
+    const values = stream.start(args, options);
+    if (this.#emitter.listenerCount("workStarted") === 0) return values;
+    return new ObservedWork(this.#emitter, "generator", workName("stream", fn)).endWithValues(values);
   }
 
   async close(drainMs: number | undefined): Promise<void> {
@@ -102,15 +116,37 @@ function closerOf(actor: RemoteActor | undefined, lane: ActorLane): () => void {
   };
 }
 
-function handleOf(actor: RemoteActor, list: MethodList, closeUnreachable: () => void): Actor<object> {
+function endAtStop(work: ObservedWork, { stopped }: RemoteActor): void {
+  void stopped.then((error) => work.end(error && { error }));
+}
+
+interface HandleParts {
+  readonly list: MethodList;
+  readonly emitter: EventEmitter<JobEvents>;
+  /** undefined: nobody has listened to the start of the actor. */
+  readonly work: ObservedWork | undefined;
+  readonly closeUnreachable: () => void;
+}
+
+function handleOf(actor: RemoteActor, { list, emitter, work, closeUnreachable }: HandleParts): Actor<object> {
   // Each method reaches this object, and so does the actor through them.
   const handle = {};
+  const call = (name: string, args: readonly unknown[], limits: Limits): Promise<unknown> => {
+    const result = actor.call(handle, name, args, limits);
+    if (emitter.listenerCount("workStarted") === 0) return result;
+    const observed = new ObservedWork(emitter, "call", `${actor.name}.${name}`).endWith(result, work);
+    return Object.assign(observed, { [Symbol.asyncIterator]: readResult });
+  };
+  const iterate = (name: string, args: readonly unknown[], limits: Limits): AsyncIterable<unknown> => {
+    const values = actor.iterate(handle, name, args, limits);
+    if (emitter.listenerCount("workStarted") === 0) return values;
+    return new ObservedWork(emitter, "generator", `${actor.name}.${name}`).endWithValues(values);
+  };
   const methodsWith = (limits: Limits): object =>
     Object.fromEntries(
       list.map(([name, isGenerator]) => [
         name,
-        (...args: unknown[]) =>
-          isGenerator ? actor.iterate(handle, name, args, limits) : actor.call(handle, name, args, limits),
+        (...args: unknown[]) => (isGenerator ? iterate : call)(name, args, limits),
       ]),
     );
   const close: Actor<object>["close"] = async (options) => {

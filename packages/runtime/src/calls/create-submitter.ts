@@ -11,7 +11,8 @@ import { isThenable } from "./call-notes.ts";
 import { followSignals } from "./follow-signals.ts";
 import { SlicedCollection, sliceItemsMax } from "./item-slices.ts";
 import { eachOutcome, mapItems, type Items, type OpenMap } from "./map-items.ts";
-import type { CallOptions, MapOptions, Submitter } from "./submitter.ts";
+import { ObservedWork, workName } from "./observed-work.ts";
+import type { CallOptions, ItemOutcome, MapOptions, Submitter } from "./submitter.ts";
 
 export const callNames: OptionNames<CallOptions> = {
   signal: kinds.signal,
@@ -68,17 +69,31 @@ export function createSubmitter<Code>(
     }
     return await endOf(started, options);
   };
+  const observe = (kind: "call" | "map", method: string, fn: unknown): ObservedWork | undefined =>
+    loop.emitter.listenerCount("workStarted") === 0
+      ? undefined
+      : new ObservedWork(loop.emitter, kind, workName(method, fn));
+  const runMap = async (items: Items, fn: AnyFunction, mapOptions: MapOptions): Promise<unknown> => {
+    const map = openMap(items, fn, mapOptions, true);
+    try {
+      return await mapItems(map);
+    } finally {
+      map[Symbol.dispose]();
+    }
+  };
   // It is not `async`, because the collector would have to move the frame of each waiting call.
   const submit: Submitter["submit"] = (fn, ...args) => {
     let code: Code | undefined;
+    let result: Promise<unknown>;
     try {
       checkFunction("submit", fn);
       code = accept(fn as AnyFunction, submit as AnyFunction);
       loop.admission.enter();
-      return (args.some(isThenable) ? startLater(code, args) : endOf(start(code, args), options)) as never;
+      result = args.some(isThenable) ? startLater(code, args) : endOf(start(code, args), options);
     } catch (thrown) {
-      return abandon(code, thrown);
+      result = abandon(code, thrown);
     }
+    return (observe("call", "submit", fn)?.endWith(result) ?? result) as never;
   };
   /** `copiesEarly`: a collection is an argument, so later changes must not reach the calls. */
   const openMap = (items: Items, fn: AnyFunction, mapOptions: MapOptions, copiesEarly: boolean): OpenMap => {
@@ -122,16 +137,21 @@ export function createSubmitter<Code>(
     {
       submit,
       async map(items, fn, mapOptions) {
-        const map = openMap(items, fn as AnyFunction, checkMap("map", fn, mapOptions), true);
-        try {
-          return (await mapItems(map)) as never;
-        } finally {
-          map[Symbol.dispose]();
-        }
+        const own = checkMap("map", fn, mapOptions);
+        const work = observe("map", "map", fn);
+        const results = runMap(
+          items,
+          fn as AnyFunction,
+          work ? withCounts(own, (counts) => work.advance(counts)) : own,
+        );
+        return (await (work?.endWith(results) ?? results)) as never;
       },
       mapEach(items, fn, mapOptions) {
         const own = checkMap("mapEach", fn, mapOptions);
-        return eachOutcome(() => openMap(items, fn as AnyFunction, own, false)) as never;
+        const work = observe("map", "mapEach", fn);
+        const counted = work ? withCounts(own, ({ totalCount }) => work.advance({ totalCount })) : own;
+        const outcomes = eachOutcome(() => openMap(items, fn as AnyFunction, counted, false));
+        return (work?.endWithValues(outcomes, failureOf) ?? outcomes) as never;
       },
       withOptions: (more) => {
         checkOptions("executor.withOptions", more, callNames, callRules);
@@ -140,6 +160,14 @@ export function createSubmitter<Code>(
     },
     { counts: { submit: Infinity, map: 3 } },
   );
+}
+
+function withCounts(options: MapOptions, onCounts: NonNullable<MapOptions["onProgress"]>): MapOptions {
+  return { ...options, onProgress: (progress) => (onCounts(progress), options.onProgress?.(progress)) };
+}
+
+function failureOf(outcome: ItemOutcome<unknown, unknown>): { readonly error: unknown } | undefined {
+  return outcome.status === "rejected" ? { error: outcome.reason } : undefined;
 }
 
 /** Waits for the promises among some arguments. The time limit of the call begins only after them. */

@@ -1,4 +1,6 @@
 import type { StageReport, TaskAttempt } from "./job.ts";
+import type { QueryProfile } from "./query-profile.ts";
+import type { StreamReport } from "./stream-report.ts";
 
 /** A stage in the plan of a job. */
 export interface StageOutline {
@@ -12,10 +14,19 @@ export interface StageOutline {
   readonly reads: readonly number[];
   /** The stages of `reads` whose output is shuffled. Each task reads a part of all their outputs, or everything. */
   readonly shuffles: readonly number[];
+  /** `Stage.label`. */
+  readonly label?: string;
+  /** `SliceDivision.sharesMax`. undefined: the stage does not divide skewed slices. */
+  readonly sharesMax?: number;
 }
 
-/** Measures of a task that has succeeded. Only clusters report them. */
+/**
+ * Measures of a task that has succeeded. Threads and the executor in process report them only if `taskStarted` has a
+ * listener at the start of the job. In process, rows between stages have no bytes.
+ */
 export interface TaskMeasures {
+  /** Rows read from files, from the driver and from other tasks, if the task counts them. */
+  readonly inputRowCount?: number;
   /** Bytes read from files, and of the rows that the driver sent. Spark: input size. */
   readonly inputBytes?: number;
   /** Bytes read from the outputs of other tasks, including persisted ones. */
@@ -36,6 +47,18 @@ export interface JobFailure {
   readonly message: string;
   /** Stack of the error that the task threw. undefined: no task threw one. */
   readonly stack?: string;
+}
+
+/** The counts of a map, an actor or a generator. */
+export interface WorkCounts {
+  /** Number of finished items of a map, calls of an actor, or values of a generator. It includes the failed ones. */
+  readonly doneCount: number;
+  /** Number of failed items or calls. */
+  readonly failedCount: number;
+  /** Number of items of a map, as far as they are known. */
+  readonly totalCount?: number;
+  /** The error that has ended the work, or else that of its last failed item or call. */
+  readonly error?: JobFailure & { readonly code: string };
 }
 
 /**
@@ -65,7 +88,7 @@ export interface JobEvents {
       readonly atMs: number;
     },
   ];
-  /** On a cluster, a worker got the task, or an earlier master had sent it there already (`isAdopted`). */
+  /** A thread or a worker got the task, or an earlier master had sent it there already (`isAdopted`). */
   taskStarted: [
     event: TaskAttempt & {
       readonly jobId: number;
@@ -73,6 +96,8 @@ export interface JobEvents {
       readonly isAdopted: boolean;
       /** True for a speculative attempt. */
       readonly overtakes: boolean;
+      /** Size of the rows that it gets from the driver and from other tasks. undefined: they are in the heap. */
+      readonly givenBytes?: number;
       readonly atMs: number;
     },
   ];
@@ -86,7 +111,7 @@ export interface JobEvents {
       TaskMeasures & {
         readonly jobId: number;
         readonly rowCount: number;
-        /** Cluster only. */
+        /** Set if the attempt had a `taskStarted`. */
         readonly worker?: string;
         readonly atMs: number;
       },
@@ -97,7 +122,7 @@ export interface JobEvents {
       readonly jobId: number;
       readonly message: string;
       readonly willRetry: boolean;
-      /** Cluster only. */
+      /** Set if the attempt had a `taskStarted`. */
       readonly worker?: string;
       readonly atMs: number;
     },
@@ -171,6 +196,34 @@ export interface JobEvents {
       readonly atMs: number;
     },
   ];
+  /**
+   * A `submit`, a map, an actor, a call of an actor or a generator has started. Listeners run in the asynchronous
+   * context of its caller.
+   */
+  workStarted: [
+    event: {
+      readonly workId: number;
+      readonly kind: "call" | "map" | "actor" | "generator";
+      /** The method and the function, such as `map(resize)`. */
+      readonly name: string;
+      /** The name with its call site, such as `map(resize) at server.ts:12`. */
+      readonly label: string;
+      readonly atMs: number;
+    },
+  ];
+  /** The counts of such work have changed. It is reported at most four times a second. */
+  workProgressed: [event: WorkCounts & { readonly workId: number; readonly atMs: number }];
+  /** Work that had a `workStarted` has ended, with or without success. */
+  workFinished: [
+    event: WorkCounts & { readonly workId: number; readonly outcome: "succeeded" | "failed"; readonly atMs: number },
+  ];
+  /** The state of a query on a stream: at its start, at its end, and at most once a second in between. */
+  streamReported: [event: StreamReport];
+  /**
+   * The profile of a running query has changed. The engine measures its operators only if this event has a listener at
+   * the start of the query.
+   */
+  queryProfiled: [event: QueryProfile & { readonly queryId: number; readonly atMs: number }];
   /** An action on a frame has started. Listeners run in the asynchronous context of its caller. */
   queryStarted: [
     event: {
@@ -189,7 +242,7 @@ export interface JobEvents {
       readonly name: string;
       readonly label: string;
       readonly outcome: "succeeded" | "failed";
-      readonly error?: { readonly code: string; readonly message: string };
+      readonly error?: JobFailure & { readonly code: string };
       /** Rows that it returned or wrote. */
       readonly rowCount: number;
       readonly durationMs: number;

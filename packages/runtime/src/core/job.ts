@@ -78,6 +78,8 @@ export interface Stage {
   readonly id: number;
   /** Shown in progress, reports and errors. */
   readonly name: string;
+  /** Shown instead of `name` on the web page. Unlike `name`, it may differ when a detached job is resumed. */
+  readonly label?: string;
   /** Number of tasks. */
   readonly partitionCount: number;
   /** The sources of the tasks' rows. */
@@ -154,7 +156,7 @@ export interface JobGraph {
   /** Name of the job, for events and errors. */
   readonly name: string;
   /**
-   * Shown instead of `name` on the master's page and by `tutti jobs`, such as `count at report.ts:12`. Unlike `name`,
+   * Shown instead of `name` on the web page and by `tutti jobs`, such as `count at report.ts:12`. Unlike `name`,
    * it may differ when a detached job is resumed.
    */
   readonly label?: string;

@@ -11,13 +11,19 @@ export interface StreamBatchReport {
 }
 
 /**
- * State of a query on a stream, for the page and the metrics of a cluster. Counts are totals since the query started.
+ * State of a query on a stream, for the web page and its metrics. Counts are totals since the query started.
  */
 export interface StreamReport {
   /** Id of the query. It stays the same when the query continues from its checkpoint. */
   readonly stream: string;
   /** Name of the query, for people. undefined: it has none. */
   readonly name?: string | undefined;
+  /** The call that has started it, such as `writeTo at clicks.ts:12`. */
+  readonly label?: string | undefined;
+  /** What it has done since `sinceMs`, in milliseconds since 1970, such as `writing`. undefined: nobody has asked. */
+  readonly phase?: { readonly name: string; readonly sinceMs: number } | undefined;
+  /** Input that no finished batch has. undefined: it is unknown. */
+  readonly lag?: number | undefined;
   /** The message of the error that has ended the query. */
   readonly error?: string | undefined;
   /** The last few batches, oldest first. */

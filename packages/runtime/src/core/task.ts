@@ -24,7 +24,7 @@ export interface TaskContext {
    * How the task stays within its memory budget. undefined in process, where rows are live values without a known size.
    */
   readonly memory?: TaskMemory | undefined;
-  /** undefined: nobody shows the measures of this task. Only clusters do. */
+  /** undefined: nobody shows the measures of this task. */
   readonly meter?: TaskMeter | undefined;
   /**
    * Await this between batches. It lets timers and signals run if the task shares its thread with the application, and
@@ -42,8 +42,10 @@ export interface TaskInput extends Iterable<readonly unknown[]> {
   readonly keepIndexed?: (bytesPerRow: number) => readonly (readonly unknown[])[] | undefined;
 }
 
-/** Counts bytes that the executor cannot see. It counts those of `inputs`, `memory` and the output itself. */
+/** Counts what the executor cannot see. It counts the bytes of `inputs`, `memory` and the output itself. */
 export interface TaskMeter {
+  /** Adds rows that the task read, from any source. */
+  readonly addRows: (count: number) => void;
   /** Adds bytes that the task read from files. */
   readonly addInput: (bytes: number) => void;
   /** Adds bytes that the task spilled to files of its own. */

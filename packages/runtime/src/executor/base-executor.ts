@@ -15,6 +15,8 @@ import type { CloseOptions } from "../calls/open-work.ts";
 import { blocksOf, forgetLost, remainingOf, type KeptByKey } from "../jobs/kept.ts";
 import type { Lane } from "../jobs/lane.ts";
 import { runJob } from "../jobs/run-job.ts";
+import type { MonitorOptions } from "../monitor/monitor-options.ts";
+import { openMonitor } from "../monitor/open-monitor.ts";
 import { checkRunOptions } from "./option-checks.ts";
 
 /** The parts in which executors differ. */
@@ -48,9 +50,13 @@ export interface LocalParts<Block, Code> extends ExecutorParts<Block, Code> {
   openActors(context: AsyncResource): ActorLane;
 }
 
-/** Makes an executor of its parts. */
-export function createExecutorFrom<Block, Code>(parts: ExecutorParts<Block, Code>): Executor {
+/** Makes an executor of its parts. Local parts hold nothing before their first work, so the monitor may throw. */
+export function createExecutorFrom<Block, Code>(
+  parts: ExecutorParts<Block, Code>,
+  monitoring: MonitorOptions = {},
+): Executor {
   const emitter = parts.emitter ?? createJobEmitter();
+  const monitor = openMonitor({ events: emitter, slotCount: parts.slotCount }, monitoring);
   const closing = new AbortController();
   const kept: KeptByKey<Block> = new Map();
   const running = new Set<Promise<unknown>>();
@@ -66,8 +72,12 @@ export function createExecutorFrom<Block, Code>(parts: ExecutorParts<Block, Code
   const end = async (): Promise<void> => {
     closing.abort();
     callLoop.close();
-    await Promise.all([parts.close(), Promise.allSettled(running)]);
-    kept.clear();
+    try {
+      await Promise.all([parts.close(), Promise.allSettled(running)]);
+      kept.clear();
+    } finally {
+      await monitor?.close();
+    }
   };
   return {
     ...createSubmitter(parts.calls, callLoop),
@@ -75,6 +85,7 @@ export function createExecutorFrom<Block, Code>(parts: ExecutorParts<Block, Code
     isRemote: parts.isRemote ?? false,
     ...(parts.sharesRows && { sharesRows: true }),
     events: emitter,
+    webAddress: monitor?.webAddress,
     async run(job, options = {}) {
       checkRunOptions("executor.run", options);
       if (closing.signal.aborted)

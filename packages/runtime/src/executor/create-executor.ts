@@ -2,13 +2,14 @@ import { kinds, type OptionNames } from "@tutti/stdx";
 import { checkArguments, checkOptions } from "../call-checks.ts";
 import { createExecutorFrom } from "./base-executor.ts";
 import type { Executor } from "./executor.ts";
-import { createInProcessExecutor } from "./in-process.ts";
+import { monitorNames, type MonitorOptions } from "../monitor/monitor-options.ts";
+import { openInProcessParts } from "./in-process.ts";
 import { openThreadParts, type ThreadExecutorOptions } from "./threads.ts";
 import { poolRules } from "./option-checks.ts";
 import { stateNames } from "../shipping/state/state-options.ts";
 
 /** Options of {@link createExecutor}. */
-export interface ExecutorOptions extends Omit<ThreadExecutorOptions, "threadsMax"> {
+export interface ExecutorOptions extends Omit<ThreadExecutorOptions, "threadsMax">, MonitorOptions {
   /**
    * Number of threads. 0 runs everything in the current thread. Default: one for each core, as far as they fit into
    * memory.
@@ -22,6 +23,7 @@ export const executorNames: OptionNames<ExecutorOptions> = {
   heapBytesMax: kinds.number(0),
   spillDirectory: kinds.text,
   ...stateNames,
+  ...monitorNames,
 };
 
 /**
@@ -44,13 +46,7 @@ export function createExecutor(options: ExecutorOptions = {}): Executor {
   checkArguments("createExecutor", arguments, 1);
   checkOptions("createExecutor", options, executorNames, poolRules("threads"));
   const { threads, ...others } = options ?? {};
-  if (threads === 0)
-    return createInProcessExecutor({
-      setup: others.setup,
-      env: others.env,
-      ...(others.logger && { logger: others.logger }),
-    });
-  return createExecutorFrom(
-    openThreadParts(threads === undefined ? others : { ...others, threadsMax: threads }, "threads"),
-  );
+  if (threads === 0) return createExecutorFrom(openInProcessParts(others), others);
+  const sized = threads === undefined ? others : { ...others, threadsMax: threads };
+  return createExecutorFrom(openThreadParts(sized, "threads"), others);
 }

@@ -101,21 +101,22 @@ export function createPool(options: PoolOptions = {}): Pool {
   checkOptions("createPool", options, poolNames, poolRules("threads"));
   const { threads, queuedMax, idleMs, ...others } = options ?? {};
   const times = new CallTimes();
-  if (threads === 0) return poolOf(openInProcessParts(others, times), times, queuedMax);
+  if (threads === 0) return poolOf(openInProcessParts(others, times), times, options);
   const sized = threads === undefined ? others : { ...others, threadsMax: threads };
-  return poolOf(openThreadParts(sized, "threads", { times, idleMs }), times, queuedMax);
+  return poolOf(openThreadParts(sized, "threads", { times, idleMs }), times, options ?? {});
 }
 
-function poolOf<Block, Code>(parts: LocalParts<Block, Code>, times: CallTimes, queuedMax: number | undefined): Pool {
+function poolOf<Block, Code>(parts: LocalParts<Block, Code>, times: CallTimes, options: PoolOptions): Pool {
+  const { queuedMax } = options;
   const emitter = createJobEmitter();
   const loop = new CallLoop(parts.calls, emitter, { queuedMax, isTimed: true });
-  const executor = createExecutorFrom({ ...parts, emitter, loop, close: () => closeParts() });
+  const executor = createExecutorFrom({ ...parts, emitter, loop, close: () => closeParts() }, options);
   const context = new AsyncResource("TuttiPool");
   let actors: PoolActors | undefined;
   let actorsClosed: Promise<void> | undefined;
   const openActors = (): PoolActors => {
     loop.work.checkOpen();
-    return (actors ??= new PoolActors(parts.openActors(context), queuedMax));
+    return (actors ??= new PoolActors(parts.openActors(context), queuedMax, emitter));
   };
   // In process, actors use the state of the executor until they have ended.
   const closeParts = (): Promise<void> =>

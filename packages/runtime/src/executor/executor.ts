@@ -1,4 +1,5 @@
 import type { EventEmitter } from "eventemitter3";
+import type { WebAddress } from "../monitor/monitor-options.ts";
 import type { CloseOptions } from "../calls/open-work.ts";
 import type { Submitter } from "../calls/submitter.ts";
 import type { JobEvents } from "../core/job-events.ts";
@@ -60,6 +61,12 @@ export interface Executor extends Submitter, AsyncDisposable {
    * failures.length; // => 1
    */
   readonly events: EventSource<JobEvents>;
+  /**
+   * Address of the web page. undefined: the option `web` is not set.
+   * @example
+   * executor.webAddress; // => undefined
+   */
+  readonly webAddress?: WebAddress | undefined;
   /**
    * Runs a job. When the promise settles, no task of the job is running.
    *

@@ -15,7 +15,9 @@ import { openAttemptBlocks } from "../blocks/attempt-blocks.ts";
 import { createExecutorFrom, type LocalParts } from "./base-executor.ts";
 import { createBlockStore, type BlockStore } from "../blocks/block-store.ts";
 import type { Executor } from "./executor.ts";
-import type { AttemptOutput, Lane } from "../jobs/lane.ts";
+import type { AttemptOutput, Lane, OnStarted } from "../jobs/lane.ts";
+import { createTaskMeter } from "../jobs/task-meter.ts";
+import type { Launch } from "../core/scheduler.ts";
 import { loadTask } from "../jobs/load-task.ts";
 import { readBlock, readingBlocks, type SpilledBlock } from "../blocks/stored-block.ts";
 import { createInProcessState, type InProcessState } from "../shipping/state/in-process-state.ts";
@@ -26,6 +28,9 @@ const yieldAfterMs = 12;
 
 /** How long the end of a job waits for its running task. */
 const stopGraceMs = 1_000;
+
+/** The name of this thread in events. */
+const worker = "main";
 
 /** Live rows, or a file if the rows are kept on disk. */
 type RowBlock = readonly unknown[] | SpilledBlock;
@@ -81,6 +86,7 @@ function openLane(job: JobGraph, store: BlockStore, state: InProcessState): Lane
   let isOver = false;
   const running = new Map<TaskAttempt, Promise<unknown>>();
   let turnStartedAtMs = performance.now();
+  let onStarted: OnStarted | undefined;
 
   const checkpoint = async (): Promise<void> => {
     if (performance.now() - turnStartedAtMs > yieldAfterMs) {
@@ -90,15 +96,15 @@ function openLane(job: JobGraph, store: BlockStore, state: InProcessState): Lane
     if (isOver) throw new RuntimeError("canceled", `${job.name} has ended`);
   };
 
-  const runTask = async (
-    task: TaskAttempt,
-    inputs: readonly (readonly RowBlock[])[],
-  ): Promise<AttemptOutput<RowBlock>> => {
+  const runTask = async (task: Launch, inputs: readonly (readonly RowBlock[])[]): Promise<AttemptOutput<RowBlock>> => {
     const stage = job.stages[task.stage];
     assert(stage !== undefined, "a launched task belongs to a stage of the job");
     await checkpoint();
     const run = await loadTask(stage.module, stage.exportName);
+    onStarted?.(task, { worker, isAdopted: false });
+    const { meter, totals } = (onStarted && createTaskMeter()) ?? {};
     const output = await run({
+      meter,
       stageName: stage.name,
       partition: task.partition,
       attempt: task.attempt,
@@ -114,7 +120,8 @@ function openLane(job: JobGraph, store: BlockStore, state: InProcessState): Lane
       checkpoint,
     });
     const slices = stage.keepIn === "disk" ? writeSlices(output.slices, task, store) : filledSlices(output.slices);
-    return { slices, rowCount: output.rowCount, sliceRows: output.sliceRows, notes: output.notes ?? [] };
+    const measured = totals && { worker, measures: totals() };
+    return { slices, rowCount: output.rowCount, sliceRows: output.sliceRows, notes: output.notes ?? [], ...measured };
   };
 
   return {
@@ -122,6 +129,7 @@ function openLane(job: JobGraph, store: BlockStore, state: InProcessState): Lane
     encode: (rows) => rows,
     decode: rowsOf,
     hasOverflowed: isSpilled,
+    onStarted: (listener) => void (onStarted = listener),
     drop: (blocks) => store.drop(blocks.filter(isSpilled)),
     async runAttempt(task, inputs) {
       const attempt = state.run(task, () => runTask(task, inputs));

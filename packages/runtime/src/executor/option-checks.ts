@@ -1,14 +1,18 @@
 import { kinds, type OptionNames, type OptionRules } from "@tutti/stdx";
 import { checkOptions } from "../call-checks.ts";
-import type { RunOptions } from "../jobs/job-result.ts";
+import type { RunOptions, WatchedRunOptions } from "../jobs/job-result.ts";
 
-const runNames: OptionNames<RunOptions> = { signal: kinds.signal, timeoutMs: kinds.duration };
-const runRules: OptionRules<RunOptions> = {
+const runNames: OptionNames<WatchedRunOptions> = {
+  signal: kinds.signal,
+  timeoutMs: kinds.duration,
+  onJobId: kinds.callback,
+};
+const runRules: OptionRules<WatchedRunOptions> = {
   bare: (value) => (typeof value === "number" ? "timeoutMs" : undefined),
 };
 
 export function checkRunOptions(caller: string, options: RunOptions | undefined): void {
-  checkOptions(caller, options, runNames, runRules);
+  checkOptions<WatchedRunOptions>(caller, options, runNames, runRules);
 }
 
 /**

@@ -11,7 +11,7 @@ import { invalidArgument, RuntimeError } from "../runtime-error.ts";
 import { createExecutorFrom, type LocalParts } from "./base-executor.ts";
 import { createBlockStore, type BlockStore } from "../blocks/block-store.ts";
 import type { Executor } from "./executor.ts";
-import type { AttemptOutput, Lane } from "../jobs/lane.ts";
+import type { AttemptOutput, Lane, OnStarted } from "../jobs/lane.ts";
 import { readBlock, shareBytes, shareRows, type StoredBlock } from "../blocks/stored-block.ts";
 import { taskBudget } from "../blocks/task-budget.ts";
 import { ThreadPool, type ThreadPoolOptions } from "../threads/pool/thread-pool.ts";
@@ -19,6 +19,7 @@ import { reviveError } from "../jobs/portable-error.ts";
 import { processMemoryBytes, defaultThreadCount, mainBytes, threadBytes } from "../threads/process-memory.ts";
 import type { TaskMessage, ToThread } from "../threads/thread-messages.ts";
 import type { Thread } from "../threads/pool/thread.ts";
+import { bytesOf, measuresOf, sumOfBytes, threadNamer } from "./thread-measures.ts";
 import { poolRules } from "./option-checks.ts";
 import { reportWarning } from "../shipping/state/sealed-digest.ts";
 import { stateNames, threadStateOf, type StateOptions } from "../shipping/state/state-options.ts";
@@ -124,12 +125,13 @@ export function openThreadParts(
   };
   const pool = new ThreadPool(poolOptions);
   let laneCount = 0;
+  const nameOf = threadNamer();
   return {
     slotCount: threadsMax,
     threadCount: () => pool.size(),
     calls: createThreadCalls(pool, { slotCount: threadsMax, watch, logger: options.logger }),
     openActors: () => createThreadActors(poolOptions, { watch, logger: options.logger }),
-    openLane: (job) => openLane(job, { pool, store, watch, slotCount: threadsMax, laneId: (laneCount += 1) }),
+    openLane: (job) => openLane(job, { pool, store, watch, nameOf, slotCount: threadsMax, laneId: (laneCount += 1) }),
     drop: (blocks) => drop(blocks, { pool, store }),
     async close() {
       await pool.close();
@@ -169,6 +171,7 @@ interface LaneParts {
   readonly slotCount: number;
   readonly watch: StateWatch;
   readonly laneId: number;
+  readonly nameOf: (thread: Thread) => string;
 }
 
 type Inputs = readonly (readonly StoredBlock[])[];
@@ -189,7 +192,7 @@ function drop(blocks: readonly StoredBlock[], { pool, store }: Pick<LaneParts, "
   store.drop(blocks);
 }
 
-function openLane(job: JobGraph, { pool, store, watch, slotCount, laneId }: LaneParts): Lane<StoredBlock> {
+function openLane(job: JobGraph, { pool, store, watch, slotCount, laneId, nameOf }: LaneParts): Lane<StoredBlock> {
   // Capture all functions before anything starts, so that a function of the last stage does not fail a job that is half
   // done.
   const captured = job.stages.map((stage) => {
@@ -200,6 +203,7 @@ function openLane(job: JobGraph, { pool, store, watch, slotCount, laneId }: Lane
   const jobIsOver = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
   const busy = new Map<Promise<unknown>, Thread>();
   const keyOf = (stageId: number): string => `${laneId}.${stageId}`;
+  let onStarted: OnStarted | undefined;
 
   const describe = (stageId: number): Extract<ToThread, { kind: "stage" }> => {
     const stage = job.stages[stageId];
@@ -235,9 +239,11 @@ function openLane(job: JobGraph, { pool, store, watch, slotCount, laneId }: Lane
       thread.announce(stageKey, () => describe(task.stage));
       const partitionArgs = stage?.partitionArgs?.[partition];
       const message = { stageKey, partition, attempt, partitionArgs, inputs, jobIsOver, place };
-      const [end] = await thread.runTasks([{ ...message, kept: keptOf(thread, task, inputs) }]);
+      const isMetered = onStarted !== undefined;
+      onStarted?.(task, { worker: nameOf(thread), isAdopted: false, givenBytes: sumOfBytes(inputs.flat()) });
+      const [end] = await thread.runTasks([{ ...message, isMetered, kept: keptOf(thread, task, inputs) }]);
       if (end.kind === "failed") throw reviveError(end.error);
-      return end;
+      return isMetered ? { ...end, worker: nameOf(thread), measures: measuresOf(end, stage, inputs) } : end;
     } catch (thrown) {
       store.discard(place);
       throw thrown;
@@ -250,7 +256,8 @@ function openLane(job: JobGraph, { pool, store, watch, slotCount, laneId }: Lane
     encode: shareRows,
     decode: readBlock,
     hasOverflowed: (block) => !(block instanceof Uint8Array),
-    bytesOf: (block) => (block instanceof Uint8Array ? block.length : block.bytes),
+    bytesOf,
+    onStarted: (listener) => void (onStarted = listener),
     drop: (blocks) => drop(blocks, { pool, store }),
     async runAttempt(task, inputs) {
       const thread = await pool.borrow(undefined, task.seat?.slot);

@@ -25,7 +25,12 @@ const eventNames: EventNames<JobEvents> = {
     callFinished: true,
     callFailed: true,
     jobFinished: true,
+    workStarted: true,
+    workProgressed: true,
+    workFinished: true,
+    streamReported: true,
     queryStarted: true,
+    queryProfiled: true,
     queryFinished: true,
   },
 };

@@ -1,4 +1,4 @@
-import { isError, messageOf, withDetails, withoutCode } from "@tutti/stdx";
+import { isError, withDetails, withoutCode } from "@tutti/stdx";
 import type { JobFailure } from "../core/job-events.ts";
 import type { JobGraph } from "../core/job.ts";
 import type { SchedulerOutcome } from "../core/scheduler.ts";
@@ -51,7 +51,7 @@ function errorOfTask(where: string, thrown: unknown, attemptCount: number): Runt
 /** Errors for bad input have their own code. An error of the user's function becomes the cause. */
 export function taskFailed(where: string, thrown: unknown): RuntimeError {
   const message =
-    isError(thrown) && Reflect.get(thrown, "code") === "task-failed" ? withoutCode(thrown.message) : messageOf(thrown);
+    isError(thrown) && Reflect.get(thrown, "code") === "task-failed" ? withoutCode(thrown.message) : thrownText(thrown);
   return new RuntimeError("task-failed", `${where}: ${message}`, { cause: thrown });
 }
 

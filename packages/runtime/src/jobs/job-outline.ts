@@ -3,12 +3,14 @@ import { stageReadBy, type JobGraph } from "../core/job.ts";
 
 /** Returns the stages of a job as planned, before skewed slices are divided. */
 function outlineOf({ stages }: JobGraph): readonly StageOutline[] {
-  return stages.map(({ id, name, inputs, partitionCount, division }) => ({
+  return stages.map(({ id, name, label, inputs, partitionCount, division }) => ({
     stage: id,
     name,
     taskCount: partitionCount / (division?.sharesMax ?? 1),
     reads: inputs.flatMap((input) => stageReadBy(input) ?? []),
     shuffles: inputs.filter(({ kind }) => kind !== "listed").flatMap((input) => stageReadBy(input) ?? []),
+    ...(label !== undefined && { label }),
+    ...(division && { sharesMax: division.sharesMax }),
   }));
 }
 

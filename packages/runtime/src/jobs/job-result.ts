@@ -12,6 +12,15 @@ export interface RunOptions {
   readonly timeoutMs?: number | undefined;
 }
 
+/**
+ * The options of `Executor.run` that dataset may pass.
+ * @internal
+ */
+export interface WatchedRunOptions extends RunOptions {
+  /** Called with the `jobId` of the job's events, before the first of them. */
+  readonly onJobId?: ((jobId: number) => void) | undefined;
+}
+
 /** Result of a job. */
 export interface JobResult {
   /** Rows of the result stage: one array for each partition that ran, in partition order. */

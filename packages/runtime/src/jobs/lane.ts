@@ -20,6 +20,17 @@ export interface AttemptOutput<Block> {
   readonly measures?: TaskMeasures;
 }
 
+/** Where an attempt runs. */
+export interface AttemptPlace {
+  readonly worker: string;
+  /** True if an earlier master has started it. */
+  readonly isAdopted: boolean;
+  /** The size of its input blocks. */
+  readonly givenBytes?: number;
+}
+
+export type OnStarted = (task: Launch, where: AttemptPlace) => void;
+
 /** Connects one job to its workers. The lane decides what a block is: live rows, or bytes that threads share. */
 export interface Lane<Block> {
   readonly slotCount: number;
@@ -38,8 +49,8 @@ export interface Lane<Block> {
   watch?(onGone: (isGone: (block: Block) => boolean) => void): void;
   /** True if an output of an earlier job was computed from blocks with the content of these. Default: it was. */
   isComputedFrom?(output: AttemptOutput<Block>, inputs: readonly (readonly Block[])[]): boolean;
-  /** Calls `listener` when an attempt has a worker. */
-  onStarted?(listener: (task: Launch, where: { readonly worker: string; readonly isAdopted: boolean }) => void): void;
+  /** Calls `listener` when an attempt has a worker. Lanes in this process measure their attempts only then. */
+  onStarted?(listener: OnStarted): void;
   /** Calls `listener` when an attempt has finished its work and only its output is still in flight. */
   onEnding?(listener: (task: TaskAttempt) => void): void;
   /** Frees blocks. */

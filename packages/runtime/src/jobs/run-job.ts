@@ -42,12 +42,12 @@ import {
 import { blocksOfSlice, groupBySlice } from "../core/sliced-blocks.ts";
 import type { TaskNote } from "../core/task.ts";
 import { RuntimeError } from "../runtime-error.ts";
-import type { JobResult, RunOptions } from "./job-result.ts";
+import type { JobResult, WatchedRunOptions } from "./job-result.ts";
 import { causeOf, closedDuring, describeFailure, errorOfOutcome, interruption, keptLost } from "./job-errors.ts";
 import { JobKept } from "./job-kept.ts";
 import { startOf } from "./job-outline.ts";
 import type { KeptByKey } from "./kept.ts";
-import type { AttemptOutput, Lane } from "./lane.ts";
+import type { AttemptOutput, AttemptPlace, Lane } from "./lane.ts";
 
 /** Counts lost workers only, because a task whose own code fails ends the job. Spark: `spark.task.maxFailures`. */
 const taskAttemptsMax = 4;
@@ -61,9 +61,7 @@ const ticksPerMinimum = 4;
 /** A smaller partition is decoded sooner than a timer fires, so it runs anywhere. */
 const homeBytesMin = 16 * 1024;
 
-type StartedWhere = { readonly worker: string; readonly isAdopted: boolean };
-
-export interface JobRun<Block> extends RunOptions {
+export interface JobRun<Block> extends WatchedRunOptions {
   readonly jobId: number;
   readonly emitter: EventEmitter<JobEvents>;
   /** Aborted when the executor closes. */
@@ -170,8 +168,11 @@ class JobLoop<Block, R> {
     const onAbort = (): void => this.#cancel(interruption(interrupt.reason, this.#job.name));
     interrupt.addEventListener("abort", onAbort, { once: true });
     this.#lane.watch?.((isGone) => this.#onGone(this.kept.widen(isGone)));
-    this.#lane.onStarted?.((task, where) => this.#onStarted(task, where));
+    // A lane that can stop attempts is that of a cluster, whose scheduler needs their starts.
+    if (this.#lane.stop !== undefined || this.#run.emitter.listenerCount("taskStarted") > 0)
+      this.#lane.onStarted?.((task, where) => this.#onStarted(task, where));
     this.#lane.onEnding?.((task) => this.#step({ kind: "ending", task }));
+    this.#run.onJobId?.(this.#run.jobId);
     this.#run.emitter.emit("jobStarted", startOf(this.#job, this.#run.jobId, this.#clock.monotonicMs()));
     this.#step({ kind: "start", slotCount: this.#lane.slotCount, monotonicMs: this.#clock.monotonicMs() });
     this.#tickLater();
@@ -261,7 +262,7 @@ class JobLoop<Block, R> {
     return undefined;
   }
 
-  #onStarted(task: Launch, where: StartedWhere): void {
+  #onStarted(task: Launch, where: AttemptPlace): void {
     if (this.#isOver) return;
     const { jobId, emitter } = this.#run;
     const { stage, partition, attempt, overtakes } = task;

@@ -1,23 +1,20 @@
 import { loadClosures, type Surroundings } from "../shipping/closure/rebuild/revive.ts";
 import type { Stage } from "../core/job.ts";
 import type { SlicedBlocks } from "../core/sliced-blocks.ts";
-import type { TaskContext, TaskFunction, TaskMeter, TaskNote } from "../core/task.ts";
+import type { TaskContext, TaskFunction, TaskNote } from "../core/task.ts";
 import type { AnnouncedStage } from "./announcement.ts";
 import type { AttemptBlocks } from "../blocks/attempt-blocks.ts";
 import { loadTask } from "./load-task.ts";
+import { createTaskMeter, type MeterTotals } from "./task-meter.ts";
 import type { StoredBlock } from "../blocks/stored-block.ts";
 
 /** The output of an attempt, as a thread reports it. */
-export interface DoneMessage {
+export interface DoneMessage extends MeterTotals {
   readonly kind: "done";
   readonly slices: SlicedBlocks<StoredBlock>;
   readonly rowCount: number;
   readonly sliceRows: readonly number[] | undefined;
   readonly notes: readonly TaskNote[];
-  /** Totals of the task's meter, and its spilled rows. */
-  readonly inputBytes: number;
-  readonly spilledBytes: number;
-  readonly ranMs: number;
 }
 
 /** A stage whose code has been loaded in this thread. */
@@ -41,13 +38,7 @@ export interface TaskParts extends Pick<
 
 /** Runs one attempt: on a thread, on a worker, or in a process of another scheduler. Closes its blocks. */
 export async function runTask(stage: LoadedStage, { blocks, isMetered, ...parts }: TaskParts): Promise<DoneMessage> {
-  const startedAtMs = performance.now();
-  let inputBytes = 0;
-  let spilledBytes = 0;
-  const meter: TaskMeter = {
-    addInput: (bytes) => void (inputBytes += bytes),
-    addSpilled: (bytes) => void (spilledBytes += bytes),
-  };
+  const { meter, totals } = createTaskMeter();
   try {
     const output = await stage.run({
       ...parts,
@@ -61,9 +52,8 @@ export async function runTask(stage: LoadedStage, { blocks, isMetered, ...parts 
     await parts.checkpoint();
     const slices = blocks.finish(output.slices);
     const { rowCount, sliceRows, notes = [] } = output;
-    spilledBytes += blocks.spilledBytes();
-    const ranMs = performance.now() - startedAtMs;
-    return { kind: "done", slices, rowCount, sliceRows, notes, inputBytes, spilledBytes, ranMs };
+    meter.addSpilled(blocks.spilledBytes());
+    return { kind: "done", slices, rowCount, sliceRows, notes, ...totals() };
   } finally {
     blocks.close();
   }

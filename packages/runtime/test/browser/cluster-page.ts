@@ -48,13 +48,31 @@ export async function tutti(coord: string, ...args: string[]): Promise<string> {
   return written;
 }
 
+/** Runs `tutti history` while `use` runs, which gets the line with its address. */
+export async function showHistory(file: string, use: (line: string) => Promise<void>): Promise<void> {
+  const stop = new AbortController();
+  const said = Promise.withResolvers<string>();
+  const ended = runCommand(["history", file], {
+    write: said.resolve,
+    say: said.resolve,
+    environment: {},
+    signal: stop.signal,
+  });
+  try {
+    await use(await said.promise);
+  } finally {
+    stop.abort();
+    await ended;
+  }
+}
+
 /** Returns the cells of a command's table, without its head. */
 function cellsOf(table: string): string[][] {
   const [, ...lines] = table.trim().split("\n");
   return lines.map((line) => line.split(/ {2,}/));
 }
 
-/** The masters' page in a browser. */
+/** The page of a master or a program in a browser. */
 export class ClusterPage {
   readonly browser: BrowserPage;
 

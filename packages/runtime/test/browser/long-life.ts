@@ -1,9 +1,8 @@
 import { strict as assert } from "node:assert";
 import { writeFileSync } from "node:fs";
 import path from "node:path";
-import { runCommand } from "../../src/cluster/cli/run-command.ts";
 import { startMembers, type MemberCluster } from "../cluster/member-processes.ts";
-import { addressOf, eventually, tutti, type ClusterPage } from "./cluster-page.ts";
+import { addressOf, eventually, showHistory, tutti, type ClusterPage } from "./cluster-page.ts";
 import { failingJob, inputsOfStages, emptyJob, sumsJob, tangledJob } from "./jobs.ts";
 
 const jobCount = 300;
@@ -46,7 +45,7 @@ export async function checkLongLife(page: ClusterPage, storePicture: (name: stri
     await passed("old", `after ${jobCount} jobs of ${taskCount} tasks, the page agrees with the commands`);
 
     await page.load(second, "standby");
-    await page.atBothWidths(() => page.shows("#status", /is a standby\. The master 127\.0\.0\.1:\d+ leads\./));
+    await page.atBothWidths(() => page.shows("#status", /, is a standby\. The master 127\.0\.0\.1:\d+ leads\./));
     await passed("standby", "a standby names the leader");
     cluster.masters[0]?.process.kill("SIGKILL");
     await page.shows("#mode", /^live$/);
@@ -81,7 +80,7 @@ async function checkFailedJob(page: ClusterPage, { executor, coord }: MemberClus
     await page.shows("#stack", /^RangeError: the price.*\n +at checkPrice \(.*jobs\.ts:\d+/);
     await page.shows(
       "#stages",
-      /^0\t200\t[1-9][\d.]* K?i?B\t0 B\t[1-9][\d.]* K?i?B\t0 B(\t[\d.]+ m?s){6}\t[0-3] on w\d+$/m,
+      /^0\t200\t[1-9][\d.]* K?i?B\t0 B\t[1-9][\d.]* K?i?B\t0 B(\t[\d.]+ m?s){4}\t[0-3] on w\d+$/m,
     );
     assert.ok((await tutti(coord, "job", "j1")).includes(await page.textOf("#error")));
     await page.checkGraph(inputsOfStages.flat().length);
@@ -180,16 +179,7 @@ async function checkHistory(
   jobs: readonly string[][],
   onPassed: () => Promise<void>,
 ): Promise<void> {
-  const stop = new AbortController();
-  const said = Promise.withResolvers<string>();
-  const ended = runCommand(["history", file], {
-    write: said.resolve,
-    say: said.resolve,
-    environment: {},
-    signal: stop.signal,
-  });
-  try {
-    const line = await said.promise;
+  await showHistory(file, async (line) => {
     assert.match(line, new RegExp(`^shows ${jobs.length} jobs`));
     await page.load(`${line.replace(/.* at /, "")}`, "history");
     await page.atBothWidths(async () => assert.deepEqual(await page.allJobs(), jobs));
@@ -197,8 +187,5 @@ async function checkHistory(
     await page.load(`${line.replace(/.* at /, "")}/#job=j9`, "history");
     assert.equal(await page.browser.evaluate(`document.querySelectorAll("#timeline rect.done").length`), taskCount);
     await onPassed();
-  } finally {
-    stop.abort();
-    await ended;
-  }
+  });
 }

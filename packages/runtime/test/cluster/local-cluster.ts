@@ -4,7 +4,7 @@ import path from "node:path";
 import { connect } from "@tutti/coord";
 import { startServer } from "@tutti/coord/server";
 import { askMaster } from "../../src/cluster/driver/ask-master.ts";
-import type { PageView } from "../../src/cluster/summary/page-view.ts";
+import type { PageView } from "../../src/monitor/summary/page-view.ts";
 import type { MasterReport } from "../../src/cluster/wire/master-report.ts";
 import {
   connectCluster,

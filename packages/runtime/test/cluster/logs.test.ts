@@ -3,8 +3,8 @@ import { readFileSync, renameSync, rmSync, truncateSync, writeFileSync } from "n
 import path from "node:path";
 import { collectWarnings, scratchFolder } from "@tutti/testkit";
 import { expect, onTestFinished, test } from "vitest";
-import { EventLog } from "../../src/cluster/master/event-log.ts";
-import { openHistory } from "../../src/cluster/summary/history.ts";
+import { EventLog } from "../../src/monitor/event-log.ts";
+import { openHistory } from "../../src/monitor/summary/history.ts";
 import { eventListenerOf } from "../../src/logger.ts";
 
 const newFile = () => path.join(scratchFolder(), "events");

@@ -4,8 +4,8 @@ import { createMasterConnection, type MasterConnection } from "../../src/cluster
 import type { CapturedJob } from "../../src/cluster/wire/captured-job.ts";
 import type { JobResult } from "../../src/jobs/job-result.ts";
 import type { MasterReport } from "../../src/cluster/wire/master-report.ts";
-import { ClusterSummary } from "../../src/cluster/summary/cluster-summary.ts";
-import type { LoggedEvent } from "../../src/cluster/summary/logged-event.ts";
+import { EventSummary } from "../../src/monitor/summary/event-summary.ts";
+import type { LoggedEvent } from "../../src/monitor/summary/logged-event.ts";
 import { openMasterTerm, type MasterTerm } from "../../src/cluster/master/master-term.ts";
 import type { JobGraph } from "../../src/core/job.ts";
 import type { JobEvents } from "../../src/core/job-events.ts";
@@ -250,7 +250,7 @@ export class SimWorld {
 
   #lead(master: Master): void {
     if (!master.isAlive) return;
-    const summary = new ClusterSummary();
+    const summary = new EventSummary();
     master.term = openMasterTerm({
       workerWaitMs: 5_000,
       workerGraceMs: graceMs,

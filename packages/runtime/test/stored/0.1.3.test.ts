@@ -2,8 +2,8 @@ import { rm } from "node:fs/promises";
 import path from "node:path";
 import { unpackStored } from "@tutti/testkit";
 import { expect, onTestFinished, test } from "vitest";
-import { EventLog } from "../../src/cluster/master/event-log.ts";
-import { metricsOf } from "../../src/cluster/web/metrics.ts";
+import { EventLog } from "../../src/monitor/event-log.ts";
+import { metricsOf } from "../../src/monitor/web/metrics.ts";
 
 test("an event log of release 0.1.3 is continued, and its jobs and tasks count", async () => {
   const stored = await unpackStored(new URL("0.1.3.json", import.meta.url));

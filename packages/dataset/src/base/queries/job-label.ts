@@ -1,5 +1,5 @@
 import { AsyncLocalStorage } from "node:async_hooks";
-import { unescape as unescapeUrl } from "node:querystring";
+import { labelAt } from "@tutti/stdx";
 import { checkArguments } from "../call-checks.ts";
 import { callSite } from "../call-site.ts";
 import { checkFunction } from "../check-argument.ts";
@@ -13,7 +13,7 @@ const keptSites = new AsyncLocalStorage<string | undefined>();
 const framesMax = 64;
 
 /**
- * Names the jobs that `run` starts, on the master's page and in `tutti jobs`. Returns the result of `run`. Calls at the
+ * Names the jobs and queries that `run` starts, on the web page and in `tutti jobs`. Returns the result of `run`. Calls at the
  * same time keep their own names. Spark: `setJobDescription`.
  *
  * ```ts
@@ -45,6 +45,5 @@ function currentSite(): string | undefined {
 /** Returns the label of a job that starts now, such as `daily report: count at report.ts:12`. */
 export function jobLabel(action: string): string {
   const name = jobNames.getStore();
-  const place = /([^/\\]+:\d+):\d+$/.exec(currentSite() ?? "")?.[1];
-  return `${name === undefined ? "" : `${name}: `}${action}${place === undefined ? "" : ` at ${unescapeUrl(place)}`}`;
+  return labelAt(name === undefined ? action : `${name}: ${action}`, currentSite());
 }

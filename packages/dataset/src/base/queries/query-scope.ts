@@ -1,6 +1,7 @@
 import { setMaxListeners } from "node:events";
 import { DatasetError } from "../dataset-error.ts";
 import { QueryChanges } from "./query-changes.ts";
+import type { QueryProfiler } from "./query-profiler.ts";
 import { TableReads } from "./table-reads.ts";
 
 /** The waits of a query for the engine. */
@@ -35,6 +36,10 @@ export class QueryScope {
   readonly turns: readonly object[];
   /** The table versions that this work has read. undefined: nothing depends on them. */
   reads: TableReads | undefined;
+  /** Gets the profiles of this work and its later children. undefined: nobody shows them. */
+  profiler: QueryProfiler | undefined;
+  /** The action and its call site, for the jobs that it starts. undefined: each job takes its own stack trace. */
+  label: string | undefined;
   readonly changes: QueryChanges;
   /** The waits of each query that this work serves. */
   readonly #waits: readonly QueryWaits[];
@@ -48,6 +53,8 @@ export class QueryScope {
     this.deadline = Math.min(parent?.deadline ?? Infinity, Date.now() + timeoutMs);
     this.turns = [...(parent?.turns ?? []), ...(turn ? [turn] : [])];
     this.reads = parent?.reads;
+    this.profiler = parent?.profiler;
+    this.label = parent?.label;
     this.changes = new QueryChanges(signal, parent?.changes);
     this.#waits = [...(parent ? parent.#waits : []), ...(waits ? [waits] : [])];
   }

@@ -60,6 +60,10 @@ const prefetchedChunksMax = 8;
 export class EngineConnection {
   readonly loans: JsLoans;
   readonly scope: QueryScope;
+  /** Called after each statement that has run to its end, before the next one starts. */
+  onStatementEnd: ((sql: string) => void) | undefined;
+  /** Called when no statement can run any more. `close` waits for it. */
+  onClose: (() => Promise<void>) | undefined;
   readonly #native: DuckDBConnection;
   readonly #parts: ConnectionParts;
   readonly #ended: AbortController = new AbortController();
@@ -138,12 +142,14 @@ export class EngineConnection {
     const result = await this.#statement(sql, "restartable", async (text) =>
       isShort ? (this.#result = new NativeResult(await runner.run(text))) : await this.#stream(text),
     );
+    if (isShort) this.onStatementEnd?.(sql);
     return {
       columns: () => this.#call("brief", () => Promise.resolve(result.columns())),
       next: (read) =>
         this.#call(result.mustCompute ? "pinned" : "brief", async () => {
           const chunk = await result.next();
           this.throwIfEnded();
+          if (!chunk && !isShort) this.onStatementEnd?.(sql);
           return chunk && read(chunk);
         }),
     };
@@ -180,6 +186,7 @@ export class EngineConnection {
     this.loans.takeBack();
     runNativeSync(this.#isAsNew ? this.#parts.recycle : () => this.#native.closeSync());
     this.#releaseSpillDirectory?.();
+    if (this.onClose !== undefined) await this.onClose();
   }
 
   /**
@@ -203,6 +210,7 @@ export class EngineConnection {
   async #runWhole<T>(text: string, read: (result: DuckDBMaterializedResult) => T | Promise<T>): Promise<T> {
     const result = await this.#native.run(text);
     try {
+      this.onStatementEnd?.(text);
       return await read(result);
     } finally {
       result.closeSync();

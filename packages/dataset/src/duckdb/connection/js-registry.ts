@@ -16,6 +16,8 @@ export interface JsLoans {
   readonly lendRows: (id: string, rows: RowsInMemory) => void;
   /** Registers the functions that a statement calls, and returns it with their names in the engine. */
   readonly prepare: (sql: string) => string;
+  /** Returns the names of the lent functions, by their names in the engine. */
+  readonly userNames: () => ReadonlyMap<string, string>;
   /** True if the instance may call JavaScript functions of this thread. */
   readonly callsBack: () => boolean;
   /** Call it only while no statement runs. */
@@ -64,6 +66,8 @@ export class JsRegistry {
         // Ids are random, so no value of a user contains one.
         return [...forwarders].reduce((text, [id, { name }]) => text.replaceAll(`"${id}"(`, `${name}(`), sql);
       },
+      userNames: () =>
+        new Map(Array.from(forwarders.values(), ({ name, target }) => [name, target?.signature.name ?? name])),
       callsBack: () => this.#lentRows.size > 0 || this.#names.size > 0,
       takeBack: () => {
         for (const forwarder of forwarders.values()) forwarder.target = undefined;

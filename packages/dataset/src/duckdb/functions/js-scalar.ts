@@ -39,7 +39,9 @@ export function scalarFunction(
       const target = current();
       const columns = readers.map((read, index) => read(input.getColumnVector(index), rowCount));
       const callAll = (): unknown[] => callJsFunction(target, { columns, rowCount });
+      const startedMs = performance.now();
       const values = runCallback(() => runEach(columns.at(-1)?.[0], callAll));
+      target.profiler?.addFunction({ name: target.signature.name, rowCount, ms: performance.now() - startedMs });
       writerOf({ name: signature.name, type: signature.result, nullable: true }, values)(output, {
         from: 0,
         count: rowCount,

@@ -9,6 +9,7 @@ import { fromEngine } from "../connection/engine-error.ts";
 import { useConnection } from "../connection/engine-instance.ts";
 import { lendJsFunctions } from "../connection/js-plan-functions.ts";
 import { batchesOf, openQuery } from "../connection/read-chunks.ts";
+import { profileQuery } from "../profile/profile-query.ts";
 import type { ScanFinder } from "../scan/scan-finder.ts";
 import type { FoundScan } from "../scan/scan-format.ts";
 import { compilePlan } from "../sql/compile-plan.ts";
@@ -48,7 +49,11 @@ export function createHost(connections: ContextConnections, scans: ScanFinder): 
     const isNarrow =
       attempt !== undefined && nodesOf(shortened).some(computesDecimals) && attempt.guess("narrowDecimals");
     const onExtraRows = attempt?.mayGuess("extraValues") === true ? () => void attempt.guess("extraValues") : undefined;
-    return compilePlan(shortened, { leaf, isWide: options.isWide ?? !isNarrow }, onExtraRows);
+    const profiler = run?.scope.profiler;
+    if (profiler !== undefined)
+      await profileQuery(connection, { plan, scans: found, profiler, spillDirectory: taskOptions.spillDirectory });
+    const isLabeled = options.isLabeled ?? profiler !== undefined;
+    return compilePlan(shortened, { leaf, isLabeled, isWide: options.isWide ?? !isNarrow }, onExtraRows);
   };
   const withConnection: EngineHost["withConnection"] = (use, scope) => useConnection(connect(scope), use);
 
@@ -81,7 +86,7 @@ export function createHost(connections: ContextConnections, scans: ScanFinder): 
       await withConnection((connection) => connection.run(sql), QueryScope.root());
     },
     async *stream(source, run, isShort = false) {
-      const mayPrepare = isShort && "kind" in source && isPreparable(source);
+      const mayPrepare = isShort && run.scope.profiler === undefined && "kind" in source && isPreparable(source);
       const connection = await connect(run.scope);
       try {
         const opened = await start(source, {

@@ -7,6 +7,7 @@ import type { ResolvedPlan } from "../../plan/nodes/resolved-plan.ts";
 import { rowsMaxOf } from "../../plan/nodes/row-bound.ts";
 import { inputsOf, nodesOf, walkPlan } from "../../plan/nodes/walk-plan.ts";
 import type { EngineConnection } from "../connection/engine-connection.ts";
+import { labeledName } from "../profile/column-labels.ts";
 import type { FoundScan } from "../scan/scan-format.ts";
 import { scanSql } from "../scan/scan.ts";
 import type { LeafCompiler } from "../sql/compile-plan.ts";
@@ -71,8 +72,11 @@ export async function openLeaves(
       if (leaf.kind === "kept") return `SELECT * FROM ${tableOf(leaf.attachment)}`;
       const files = storedFiles.get(leaf.attachment.id);
       if (files !== undefined) return storedRowsSql(leaf, files);
-      const names = leaf.columns.map((index, position) => `c${index} AS c${position}`);
-      return `SELECT ${names.join(", ")} FROM tutti_local('${leaf.attachment.id}', '${leaf.columns.join(",")}')`;
+      const rows = `tutti_local('${leaf.attachment.id}', '${leaf.columns.join(",")}')`;
+      // The profile does not tell which rows a scan reads, so the filters above it need the labels.
+      const labels = run?.scope.profiler && leaf.schema.map(({ name }, position) => labeledName(position, name));
+      const names = leaf.columns.map((index, position) => `${labels?.[position] ?? `c${index}`} AS c${position}`);
+      return `SELECT ${names.join(", ")} FROM ${rows}${labels ? ` AS own(${labels.join(", ")})` : ""}`;
     },
   };
 }

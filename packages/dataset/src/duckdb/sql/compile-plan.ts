@@ -1,3 +1,5 @@
+import type { Schema } from "../../plan/types/data-type.ts";
+import { labeledName, labelsOf } from "../profile/column-labels.ts";
 import { sqlName, sqlType } from "../../plan/functions/sql-type.ts";
 import { isNumbered } from "../../plan/traits/other-rows.ts";
 import type { Resolved, ResolvedPlan } from "../../plan/nodes/resolved-plan.ts";
@@ -36,6 +38,8 @@ import { neverFails } from "../../plan/traits/failures.ts";
 export interface LeafCompiler {
   /** True if decimals are computed with 128 bits. */
   readonly isWide?: boolean;
+  /** True if the inner columns get aliases that carry the user's names, for the engine's profile. */
+  readonly isLabeled?: boolean;
   /** Returns a query with the columns `c0`, `c1`, … in exactly the types of the plan's schema. */
   readonly leaf: (
     plan: Extract<ResolvedPlan, { kind: "scan" | "local" | "kept" | "input" }>,
@@ -57,6 +61,8 @@ interface Select {
   readonly isPlain: boolean;
   /** The columns that `*` stands for. undefined: `from` may have others. */
   readonly starColumns?: readonly string[];
+  /** The texts for the aliases of `columns`. undefined: they are `c0`, `c1`, … */
+  readonly labels?: readonly string[] | undefined;
   readonly isJoin?: true;
   readonly where?: readonly string[];
   readonly groupBy?: string;
@@ -177,7 +183,9 @@ class PlanCompiler {
   }
 
   text(plan: ResolvedPlan, outer: ExpressionScope | undefined): string {
-    return print(this.#select(plan, outer));
+    const query = print(this.#select(plan, outer));
+    if (this.#leaves.isLabeled !== true) return query;
+    return `SELECT * FROM (${query}) AS labeled(${plan.schema.map((_, index) => `c${index}`).join(", ")})`;
   }
 
   sqlText(plan: SqlPlan, outer: ExpressionScope | undefined): string {
@@ -194,11 +202,16 @@ class PlanCompiler {
     return views.length === 0 ? `${query}\n` : `WITH ${views.join(", ")} SELECT * FROM (\n${query}\n)`;
   }
 
-  #named(query: string, columnCount: number): Select {
+  #named(query: string, schema: readonly Pick<Schema[number], "name">[]): Select {
     this.#aliasCount += 1;
     const alias = `t${this.#aliasCount}`;
+    if (this.#leaves.isLabeled === true) {
+      const names = schema.map(({ name }, index) => labeledName(index, name));
+      const columns = names.map((name) => `${alias}.${name}`);
+      return { from: `(${query}) ${alias}(${names.join(", ")})`, columns, isPlain: true };
+    }
     const table = /^SELECT \* FROM ("\w+"|\w+)$/.exec(query)?.[1];
-    const columns = Array.from({ length: columnCount }, (_, index) => `${alias}.c${index}`);
+    const columns = schema.map((_, index) => `${alias}.c${index}`);
     if (table !== undefined) return { from: `${table} ${alias}`, columns, isPlain: true };
     return { from: `(${query}) ${alias}`, columns, starColumns: columns, isPlain: true };
   }
@@ -217,11 +230,15 @@ class PlanCompiler {
     const made = this.#select(plan, outer);
     const isOpen =
       made.isPlain && !("groupBy" in made) && !("limit" in made) && !("distinct" in made) && !("orderBy" in made);
-    return isOpen ? made : this.#named(print(made), plan.schema.length);
+    return isOpen ? made : this.#named(print(made), plan.schema);
   }
 
   #select(plan: ResolvedPlan, outer: ExpressionScope | undefined): Select {
-    return this.#repeated.has(plan) ? this.#shared(plan) : this.#selectOwn(plan, outer);
+    const select = this.#repeated.has(plan) ? this.#shared(plan) : this.#selectOwn(plan, outer);
+    if (this.#leaves.isLabeled !== true) return select;
+    // A sort or a limit joins the query of its input, which computes the columns.
+    const isSame = plan.kind !== "project" && plan.kind !== "aggregate" && select.labels?.length === plan.schema.length;
+    return isSame ? select : { ...select, labels: labelsOf(plan) };
   }
 
   #selectOwn(plan: ResolvedPlan, outer: ExpressionScope | undefined): Select {
@@ -230,9 +247,9 @@ class PlanCompiler {
       case "local":
       case "kept":
       case "input":
-        return this.#named(this.#leaves.leaf(plan, this.#guardOf(plan)), plan.schema.length);
+        return this.#named(this.#leaves.leaf(plan, this.#guardOf(plan)), plan.schema);
       case "range":
-        return this.#named(rangeSql(plan), 1);
+        return this.#named(rangeSql(plan), plan.schema);
       case "sql":
         return this.#typed(plan, outer);
       case "project":
@@ -252,7 +269,7 @@ class PlanCompiler {
       }
       case "limit": {
         const made = this.#select(plan.input, outer);
-        const input = "limit" in made ? this.#named(print(made), plan.schema.length) : made;
+        const input = "limit" in made ? this.#named(print(made), plan.schema) : made;
         const count = plan.count === undefined ? "" : ` LIMIT ${plan.count}`;
         return { ...input, limit: `${count}${plan.offset === 0 ? "" : ` OFFSET ${plan.offset}`}` };
       }
@@ -268,7 +285,7 @@ class PlanCompiler {
       case "setOperation": {
         const operator = `${plan.operation.toUpperCase()}${plan.isAll ? " ALL" : ""}`;
         const operands = operandsOf(plan, this.#repeated).map((operand) => `(${this.text(operand, outer)})`);
-        return this.#named(operands.join(` ${operator} `), plan.schema.length);
+        return this.#named(operands.join(` ${operator} `), plan.schema);
       }
       case "sample":
         return this.#sample(plan, outer);
@@ -291,16 +308,16 @@ class PlanCompiler {
   #typed(plan: SqlPlan, outer: ExpressionScope | undefined): Select {
     const { schema } = plan;
     const rows = `(${this.sqlText(plan, outer)}) AS s(${schema.map((_, index) => `c${index}`).join(", ")})`;
-    if (plan.isTyped === true) return this.#named(`SELECT * FROM ${rows}`, schema.length);
+    if (plan.isTyped === true) return this.#named(`SELECT * FROM ${rows}`, schema);
     const casts = schema.map(({ type }, index) => `CAST(s.c${index} AS ${sqlType(type)})`);
     const columns = this.#copies.ofText(plan, casts).map((sql, index) => `${sql} AS c${index}`);
-    return this.#named(`SELECT ${columns.join(", ")} FROM ${rows}`, schema.length);
+    return this.#named(`SELECT ${columns.join(", ")} FROM ${rows}`, schema);
   }
 
   #filter(plan: Extract<ResolvedPlan, { kind: "filter" }>, outer: ExpressionScope | undefined): Select {
     const split = outer === undefined ? splitAfterSubquery(plan) : undefined;
     if (split !== undefined && !this.#shortcuts.mayEvaluateEarly()) {
-      const fenced = this.#named(print(this.#base(split.input, outer)) + conditionFence, plan.schema.length);
+      const fenced = this.#named(print(this.#base(split.input, outer)) + conditionFence, plan.schema);
       return { ...fenced, where: [this.#condition(split, asPredicate(split.predicate), this.#scopeOf(fenced, outer))] };
     }
     const plain = withNumbersBelow(plan);
@@ -342,7 +359,7 @@ class PlanCompiler {
         ? isWindow || hasNumbers || !plan.columns.every(neverFails)
         : "orderBy" in made && hasNumbers && !isWindow;
     const isOpen = made.isPlain && !("groupBy" in made) && !("distinct" in made) && !isTooEarly;
-    const input = isOpen ? made : this.#named(print(made), plan.input.schema.length);
+    const input = isOpen ? made : this.#named(print(made), plan.input.schema);
     const scope = this.#scopeOf(input, outer);
     const own = plan.columns.map((column) =>
       this.#copies.isRestricted(given)
@@ -361,7 +378,7 @@ class PlanCompiler {
     const rows = this.#base(plan.input, outer);
     // A column and its copy have the same SQL, which the engine would take for one key of the grouping sets.
     const hasCopy = plan.groupingSets.length > 1 && new Set(rows.columns).size < rows.columns.length;
-    const input = hasCopy ? this.#named(print(rows), plan.input.schema.length) : rows;
+    const input = hasCopy ? this.#named(print(rows), plan.input.schema) : rows;
     const scope = this.#scopeOf(input, outer);
     const keys = plan.keys.map((key) => compileExpression(key, scope));
     const columns = [...keys, ...withSingleReads(plan).aggregates.map((one) => compileExpression(one, scope))];
@@ -385,12 +402,12 @@ class PlanCompiler {
     if (!this.#defined.has(name))
       this.definitions.push(`${name} ${keyword} (${print(this.#selectOwn(plan, undefined))})`);
     this.#defined.add(name);
-    return this.#named(`SELECT * FROM ${name}`, plan.schema.length);
+    return this.#named(`SELECT * FROM ${name}`, plan.schema);
   }
 
   #side(plan: ResolvedPlan, outer: ExpressionScope | undefined): Select {
     const made = this.#base(plan, outer);
-    return "where" in made ? this.#named(print(made), plan.schema.length) : made;
+    return "where" in made ? this.#named(print(made), plan.schema) : made;
   }
 
   #join(plan: Extract<ResolvedPlan, { kind: "join" }>, outer: ExpressionScope | undefined): Select {
@@ -413,7 +430,7 @@ class PlanCompiler {
     const input = this.#base(plan.input, outer);
     const count = input.columns.length;
     const numbered = print({ ...input, columns: [...input.columns, "row_number() OVER ()"], isPlain: false });
-    const made = this.#named(numbered, count + 1);
+    const made = this.#named(numbered, [...plan.schema, { name: "row number" }]);
     const at = `(hash(${made.columns[count]}, ${plan.seed}) / 18446744073709551616.0)::DOUBLE`;
     return { ...made, columns: made.columns.slice(0, count), where: [`${at} >= ${plan.from} AND ${at} < ${plan.to}`] };
   }
@@ -428,7 +445,7 @@ class PlanCompiler {
     const compile = (one: Resolved): string => compileExpression(one, this.#scopeOf(input, outer));
     const added = lists ? [generatedStruct(plan, lists.map(compile))] : generatedColumns(plan, compile(generator));
     const columns = [...input.columns.slice(0, plan.input.schema.length), ...added];
-    return this.#named(print({ ...input, columns, isPlain: false }), plan.schema.length);
+    return this.#named(print({ ...input, columns, isPlain: false }), plan.schema);
   }
 }
 
@@ -460,9 +477,12 @@ function isNamed(sql: string, index: number): boolean {
 
 function print(select: Select): string {
   const isStar = select.starColumns?.join() === select.columns.join();
-  const columns = isStar
-    ? "*"
-    : select.columns.map((sql, index) => (isNamed(sql, index) ? sql : `${sql} AS c${index}`)).join(", ");
+  const { labels } = select;
+  const aliased = (sql: string, index: number): string => {
+    if (labels?.length === select.columns.length) return `${sql} AS ${labeledName(index, labels[index] ?? "")}`;
+    return isNamed(sql, index) ? sql : `${sql} AS c${index}`;
+  };
+  const columns = isStar ? "*" : select.columns.map(aliased).join(", ");
   const clauses = [
     `SELECT ${select.distinct === undefined ? "" : `${select.distinct} `}${columns}`,
     `FROM ${select.from}`,

@@ -16,6 +16,8 @@ export interface CompileOptions {
   readonly onSmallResult?: () => void;
   /** Sets the width of decimals for a task, which runs its own attempts. */
   readonly isWide?: boolean;
+  /** True if the SQL of a task is for a profile. A query that runs next has one if its scope has a profiler. */
+  readonly isLabeled?: boolean;
   /** Set if the query runs next. Then the files that it reads are brought to this machine. */
   readonly run?: QueryRun;
 }

@@ -1,5 +1,6 @@
 import type { FileForm } from "../write/file-form.ts";
 import type { Schema } from "../../plan/types/data-type.ts";
+import type { BranchProfile } from "../profile/task-profile.ts";
 import type { Staging } from "../tables/stage-rows.ts";
 import type { SentCode } from "../tables/store-code.ts";
 import type { StoredLeaf } from "../stored/stored-rows-sql.ts";
@@ -35,6 +36,8 @@ export interface FragmentBranch {
   /** Set if the leaf is a table whose splits a function reads. */
   readonly table?: { readonly reader: SentCode; readonly columns: Schema };
   readonly reads: readonly FragmentRead[];
+  /** undefined: nobody shows the profile of the query. */
+  readonly profile?: BranchProfile;
 }
 
 /** Alternative to a partial aggregate. The task runs it if nearly all keys of the first rows differ. */

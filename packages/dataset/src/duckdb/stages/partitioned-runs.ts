@@ -8,6 +8,8 @@ import { withWantedKeys } from "../../plan/passes/content/wanted-keys.ts";
 import { cutPlan } from "../../plan/stages/cut-plan.ts";
 import { fixTime } from "../../plan/passes/fix-time.ts";
 import type { LeafPlan, PhysicalPlan } from "../../plan/stages/physical-plan.ts";
+import { plannedLines, sourcesOf } from "../profile/profile-query.ts";
+import type { PlanSource } from "../profile/plan-lines.ts";
 import { fromEngine } from "../connection/engine-error.ts";
 import { openFragmentDirectory } from "../../files/fragment-directory.ts";
 import { parquetOf, writePieces } from "./parquet-pieces.ts";
@@ -83,16 +85,23 @@ export function createPartitionedRuns(options: PartitionedOptions, host: EngineH
     { target, lending }: { readonly target: CopyTarget | Staging | undefined; readonly lending: Lending },
   ): Promise<JobGraph> => {
     throwIfAborted(run.scope.signal);
+    // A restart finds a detached job by its SQL, which must not depend on who watches.
+    const isProfiled =
+      run.scope.profiler !== undefined && (options.executor().isDetached !== true || run.isAnalyzed === true);
     return await withSharedTables(host, run, (withTables) =>
       jobOfStages(
         physical,
         {
           taskOptions: host.taskOptions,
           isRemote: options.executor().isRemote,
+          fieldsOf: isProfiled ? (leaf) => fieldsOf(leaf, { run, host }) : undefined,
           sliceCount: sliceCount(),
           skewedRowsMin: options.skewedRowsMin,
           compile: (one, isWide) =>
-            host.withConnection((connection) => host.compile(one, connection, { isWide }), run.scope),
+            host.withConnection(
+              (connection) => host.compile(one, connection, { isWide, isLabeled: isProfiled }),
+              run.scope,
+            ),
           split: async (leaf, guard) => split(await withTables(leaf), run, { lending, guard }),
         },
         target,
@@ -133,6 +142,7 @@ export function createPartitionedRuns(options: PartitionedOptions, host: EngineH
       const total = [...sizes.values()].reduce((sum, size) => sum + size, 0);
       if (isAuto && total < options.bytesMin) return undefined;
       const { broadcastBytesMax } = options;
+      run.scope.profiler?.setPlanned(plannedLines(plan));
       return cutPlan(fixTime(wanted, BigInt(Date.now()) * 1000n), {
         broadcastBytesMax,
         isGathered,
@@ -140,7 +150,7 @@ export function createPartitionedRuns(options: PartitionedOptions, host: EngineH
       });
     },
     async *run(physical, run) {
-      yield* readResult(await runJob(physical, run), physical, { run, host });
+      yield* readResult(await runJob(physical, run), physical, { run: { ...run, onProgress: undefined }, host });
     },
     copy: async (physical, target, run) =>
       filesOfTasks((await runJob(physical, run, target)).flat() as CopiedFile[], target.form),
@@ -168,6 +178,12 @@ function isSpread({ isRemote, slotCount }: Executor, plan: ResolvedPlan): boolea
 interface ResultParts {
   readonly run: AttemptRun;
   readonly host: EngineHost;
+}
+
+async function fieldsOf(leaf: LeafPlan, { run, host }: ResultParts): Promise<PlanSource["columns"]> {
+  if (leaf.kind !== "scan" || leaf.scan.format !== "csv") return {};
+  const found = await host.withConnection((connection) => host.find(leaf.scan, connection), run.scope);
+  return sourcesOf(leaf, new Map([[leaf.scan, found]]))[0]?.columns ?? {};
 }
 
 async function* readResult(

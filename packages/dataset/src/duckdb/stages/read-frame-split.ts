@@ -3,7 +3,7 @@ import type { ColumnBatch } from "../../plan/types/column-batch.ts";
 import type { Schema } from "../../plan/types/data-type.ts";
 import { connectEngine } from "../connection/engine-instance.ts";
 import { fromEngine } from "../connection/engine-error.ts";
-import { meterQueries } from "../connection/meter-queries.ts";
+import { meterBytes, profileStatements } from "../profile/engine-profile.ts";
 import { openFragmentDirectory } from "../../files/fragment-directory.ts";
 import { parquetOf, writePieces } from "./parquet-pieces.ts";
 import { batchesOf, openQuery } from "../connection/read-chunks.ts";
@@ -21,9 +21,8 @@ export async function* readFrameSplit(
   const directory = await openFragmentDirectory(options.spillDirectory);
   const scope = QueryScope.root(signal);
   const connection = await connectEngine({ ...options, scope });
-  let report: (() => Promise<void>) | undefined;
   try {
-    report = meter && (await meterQueries(connection, meter, directory.path));
+    if (meter) await profileStatements(connection, directory.path, (profile) => meterBytes(profile, meter));
     if (rows.kind === "query") {
       const { leaf } = rows;
       const target = { directory: directory.path, scope };
@@ -39,7 +38,6 @@ export async function* readFrameSplit(
     throw fromEngine(thrown);
   } finally {
     await connection.close();
-    await report?.();
     await directory.remove();
   }
 }

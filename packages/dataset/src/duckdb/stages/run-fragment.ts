@@ -7,7 +7,7 @@ import { QueryScope } from "../../base/queries/query-scope.ts";
 import { connectEngine, useConnection } from "../connection/engine-instance.ts";
 import type { EngineConnection } from "../connection/engine-connection.ts";
 import { fromEngine } from "../connection/engine-error.ts";
-import { meterQueries } from "../connection/meter-queries.ts";
+import { TaskProfile } from "../profile/task-profile.ts";
 import { openFragmentDirectory } from "../../files/fragment-directory.ts";
 import { locate } from "../../files/location.ts";
 import { attemptName } from "../../files/attempt-name.ts";
@@ -49,10 +49,15 @@ export async function runSqlFragment(context: TaskContext): Promise<TaskOutput> 
   const splits =
     table && createSplitStore(receiveCode(table.reader, context.closures), table.columns, { withConnection });
   const stopWatching = watchTask(context, () => ended.abort());
-  let report: (() => Promise<void>) | undefined;
+  const profile = new TaskProfile(context, branch.profile);
+  const { profiler } = profile;
   try {
     for (const [index, signature] of program.functions.entries())
-      connection.loans.lendFunction({ signature, fn: context.closures[index] as (...args: unknown[]) => unknown });
+      connection.loans.lendFunction({
+        signature,
+        profiler,
+        fn: context.closures[index] as (...args: unknown[]) => unknown,
+      });
     const task: FragmentTask = {
       context,
       connection,
@@ -63,22 +68,8 @@ export async function runSqlFragment(context: TaskContext): Promise<TaskOutput> 
     };
     const readsFiles = await openInputs(branch, task);
     const chosen = await chooseQuery(branch, connection);
-    // The executor counts shuffled rows, which the engine reads from files, too.
-    const meter = readsFiles ? context.meter : context.meter && { ...context.meter, addInput: () => undefined };
-    report = meter && (await meterQueries(connection, meter, directory.path));
-    const isReduced = branch.unreduced !== undefined && chosen === branch;
-    // Copies of remote files end with the task.
-    const isHere = (context.partitionArgs as LeafPart | undefined)?.remote === undefined;
-    if (branch.mayDefer && isHere && !isReduced && chosen.query === chosen.wideQuery)
-      return await deferSlices(chosen.query, branch, task);
-    const isRepeatable = program.output.kind !== "table" || "files" in program.output.staging;
-    const first = new Attempt(guessesOf({ isRepeatable, callsFunctions: program.functions.length > 0 }));
-    return await runAttempts({ first, signal: ended.signal }, (attempt) =>
-      writeOutput(
-        chosen.query !== chosen.wideQuery && attempt.guess("narrowDecimals") ? chosen.query : chosen.wideQuery,
-        task,
-      ),
-    );
+    await profile.start({ connection, directory: directory.path, readsFiles });
+    return { ...(await runQuery(chosen, branch, task)), notes: profile.notes() };
   } catch (thrown) {
     // If the job has ended, the task ends with that reason instead of the error of the interrupted query.
     await context.checkpoint();
@@ -86,10 +77,26 @@ export async function runSqlFragment(context: TaskContext): Promise<TaskOutput> 
   } finally {
     stopWatching();
     await connection.close();
-    await report?.();
     await splits?.close();
     await directory.remove();
   }
+}
+
+async function runQuery(chosen: Queries, branch: FragmentBranch, task: FragmentTask): Promise<TaskOutput> {
+  const { context, output, signal } = task;
+  const isReduced = branch.unreduced !== undefined && chosen === branch;
+  // Copies of remote files end with the task.
+  const isHere = (context.partitionArgs as LeafPart | undefined)?.remote === undefined;
+  if (branch.mayDefer && isHere && !isReduced && chosen.query === chosen.wideQuery)
+    return await deferSlices(chosen.query, branch, task);
+  const isRepeatable = output.kind !== "table" || "files" in output.staging;
+  const callsFunctions = (context.args as FragmentProgram).functions.length > 0;
+  return await runAttempts({ first: new Attempt(guessesOf({ isRepeatable, callsFunctions })), signal }, (attempt) =>
+    writeOutput(
+      chosen.query !== chosen.wideQuery && attempt.guess("narrowDecimals") ? chosen.query : chosen.wideQuery,
+      task,
+    ),
+  );
 }
 
 /**
@@ -103,6 +110,8 @@ function checkVersion(wanted: string): void {
     `the driver runs DuckDB ${wanted}, but this worker runs ${own}; install the same version of @tutti/dataset`,
   );
 }
+
+type Queries = Pick<FragmentBranch, "query" | "wideQuery">;
 
 interface FragmentInputs {
   readonly context: TaskContext;
@@ -130,10 +139,7 @@ const distinctShareMax = 0.99;
  * Probes the first keys to see if partial aggregation pays off. Each attempt probes the same rows, so that all choose
  * the same query.
  */
-async function chooseQuery(
-  branch: FragmentBranch,
-  connection: EngineConnection,
-): Promise<Pick<FragmentBranch, "query" | "wideQuery">> {
+async function chooseQuery(branch: FragmentBranch, connection: EngineConnection): Promise<Queries> {
   const { unreduced } = branch;
   if (unreduced === undefined) return branch;
   const first = `SELECT * FROM (${unreduced.keys}) LIMIT ${probeRows}`;

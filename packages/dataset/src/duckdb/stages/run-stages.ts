@@ -1,6 +1,7 @@
 import { version } from "@duckdb/node-api";
 import { guardOfInput, type LeafGuard } from "../sql/compile-plan.ts";
 import type { AnyFunction, Executor, JobGraph, SliceDivision, Stage, StageInput } from "@tutti/runtime";
+import type { WatchedRunOptions } from "@tutti/runtime/internal";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { jobLabel } from "../../base/queries/job-label.ts";
 import { raiseWarningNotes } from "../../base/warnings/task-warnings.ts";
@@ -20,6 +21,10 @@ import { projected } from "../../plan/lower/nodes.ts";
 import { workerModule } from "../../worker-module.ts";
 import { emptySql, exchangeColumns, parquetColumns } from "../sql/exchange-columns.ts";
 import { compileExpression, compileSortKeys } from "../sql/compile-expression.ts";
+import type { PlanSource } from "../profile/plan-lines.ts";
+import { addTaskProfiles } from "../profile/task-profile.ts";
+import { JobProgress } from "./job-progress.ts";
+import { branchProfile, stageLabel } from "./stage-labels.ts";
 import { mayDefer } from "./deferred-slice.ts";
 import type {
   FragmentBranch,
@@ -44,6 +49,8 @@ export interface StageHost {
   readonly taskOptions: TaskOptions;
   /** True if tasks run in other processes. */
   readonly isRemote: boolean;
+  /** Returns the names of a leaf's fields for the profiles of tasks. undefined: they return no profiles. */
+  readonly fieldsOf: ((leaf: LeafPlan) => Promise<PlanSource["columns"]>) | undefined;
   /** Number of slices into which rows are shuffled. */
   readonly sliceCount: number;
   /** Slices with more rows are skewed: several tasks may share them. */
@@ -128,6 +135,7 @@ async function jobStage({ branches, schema, output }: PhysicalStage, { host, sta
     for (const part of opened.parts) partitionArgs.push(part);
     reads.push(...branch.broadcasts.map(whole));
     if (output.kind === "range") reads.push(whole(output.bounds));
+    const fields = branch.source.kind === "leaf" ? await host.fieldsOf?.(branch.source.leaf) : undefined;
     programs.push({
       first,
       partitionCount: opened.parts.length,
@@ -145,6 +153,7 @@ async function jobStage({ branches, schema, output }: PhysicalStage, { host, sta
         opened.inputs.length === 0 &&
         mayDefer(branch, host.sliceCount),
       reads: unique(reads),
+      ...(host.fieldsOf && { profile: branchProfile(branch, stages.length, fields ?? {}) }),
     });
   }
   const division = divisionOf(branches, programs, host);
@@ -159,6 +168,11 @@ async function jobStage({ branches, schema, output }: PhysicalStage, { host, sta
   return {
     id: stages.length,
     name: stageName(branches, output),
+    label: stageLabel(
+      branches,
+      output,
+      programs.some((one) => one.mayDefer),
+    ),
     partitionCount: partitionArgs.length,
     inputs,
     module: workerModule,
@@ -281,7 +295,7 @@ function outputOf(output: StageOutput, schema: Schema, sliceCount: number): Frag
   }
 }
 
-/** Returns the name of a stage for progress and errors. */
+/** Returns the name of a stage for progress and errors. Detached jobs store it. */
 function stageName([branch]: readonly Branch[], output: StageOutput): string {
   const what = branch?.source.kind === "leaf" ? branch.source.leaf.kind : (branch?.plan.kind ?? "rows");
   return output.kind === "gather" ? what : `${what}, ${output.kind}`;
@@ -296,20 +310,25 @@ export interface StagesRun extends QueryRun {
 /** Runs a job. Returns the output of its last stage in the order of its tasks. */
 export async function runStages(
   job: JobGraph,
-  { executor, scope, physical }: StagesRun,
+  { executor, scope, physical, onProgress }: StagesRun,
 ): Promise<readonly (readonly unknown[])[]> {
+  const progress = onProgress && new JobProgress(executor, onProgress);
   try {
     const { signal } = scope;
     const program = DetachedProgram.find(executor);
     const labeled = {
       ...(program ? await identified(job, { program, physical, scope }) : job),
-      label: jobLabel(job.name),
+      label: scope.label ?? jobLabel(job.name),
     };
-    const { partitions, notes } = await executor.run(labeled, { signal });
+    const options: WatchedRunOptions = { signal, ...(progress && { onJobId: progress.onJobId }) };
+    const { partitions, notes } = await executor.run(labeled, options);
+    if (scope.profiler !== undefined) addTaskProfiles(notes, scope.profiler);
     raiseWarningNotes(notes);
     return partitions;
   } catch (thrown) {
     throw DatasetError.from(thrown);
+  } finally {
+    progress?.[Symbol.dispose]();
   }
 }
 

@@ -1,3 +1,5 @@
+import { thrownText } from "@tutti/runtime/internal";
+import { isError } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { shorten } from "../../base/shorten.ts";
 import type { ColumnBatch } from "../../plan/types/column-batch.ts";
@@ -30,9 +32,13 @@ export function callJsFunction({ fn, signature }: JsFunction, batch: ColumnBatch
       value = (args.length === 1 ? fn(args[0]) : fn(...args)) ?? null;
     } catch (cause) {
       if (cause instanceof DatasetError) throw cause;
-      throw new DatasetError("task-failed", `the function ${name} failed for ${shorten(args)}: ${String(cause)}`, {
-        cause,
-      });
+      throw new DatasetError(
+        "task-failed",
+        `the function ${name} failed for ${shorten(args)}: ${isError(cause) ? String(cause) : thrownText(cause)}`,
+        {
+          cause,
+        },
+      );
     }
     if (value !== null && !fits(value) && !fits((value = withPlainArrays(value, result))))
       throw new DatasetError(

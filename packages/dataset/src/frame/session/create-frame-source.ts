@@ -31,7 +31,7 @@ export interface SourceParts extends Pick<
   | "isRemote"
   | "startStream"
   | "explainStream"
-  | "reportStream"
+  | "streamWatch"
   | "timeZone"
   | "isOnSpark"
   | "conventions"

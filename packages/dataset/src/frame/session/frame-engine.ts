@@ -71,6 +71,8 @@ export interface QueryRun {
   readonly keptRowCount?: (attachment: string) => number | undefined;
   /** Rows from JavaScript that the plan reads, by the ids of their attachments. */
   readonly local: ReadonlyMap<string, LocalRows>;
+  /** True if the query runs only for its profile. */
+  readonly isAnalyzed?: boolean;
   /** True if the rows of the result need a defined order. */
   readonly isOrdered?: boolean | undefined;
 }
@@ -164,8 +166,8 @@ export interface StreamEngine {
   readonly close: () => Promise<void>;
 }
 
-/** Details of a plan that {@link FrameEngine.explain} can show. `profile` runs the plan and shows times and rows. */
-export type ExplainDetail = "tables" | "stages" | "text" | "profile";
+/** Details of a plan that {@link FrameEngine.explain} can show. */
+export type ExplainDetail = "tables" | "stages" | "text";
 
 /** The port behind which an engine runs analysed plans. An engine refuses the nodes and functions that it lacks. */
 export interface FrameEngine {

@@ -27,6 +27,13 @@ export type StartStream = (
  */
 export type SqlDialect = "duckdb" | "spark";
 
+/** Shows the progress of streams to those who watch the executor. */
+export interface StreamWatch {
+  readonly report: (report: StreamReport) => void;
+  /** True if a page or a listener shows the reports, so that asking the sources for their lag is worth it. */
+  readonly isShown: () => boolean;
+}
+
 /** A temporary view. */
 export interface View {
   readonly name: string;
@@ -77,6 +84,5 @@ export interface FrameHost {
   readonly startStream: StartStream;
   /** Describes the state of a query on a stream. undefined: the engine does not keep it in this process. */
   readonly explainStream?: (session: FrameSession, plan: PlanNode) => Promise<readonly string[]>;
-  /** Shows the progress of a query on a stream to those who watch the executor. */
-  readonly reportStream?: (report: StreamReport) => void;
+  readonly streamWatch: StreamWatch;
 }

@@ -1,12 +1,15 @@
 import { DatasetError } from "../../base/dataset-error.ts";
 import { signatureOf, type JsSignature } from "../../plan/functions/user-functions.ts";
 import type { Resolved, ResolvedPlan } from "../../plan/nodes/resolved-plan.ts";
+import type { QueryProfiler } from "../../base/queries/query-profiler.ts";
 import { walkExpression } from "../../plan/nodes/walk-expression.ts";
 import { expressionsOf, walkPlan } from "../../plan/nodes/walk-plan.ts";
 
 export interface JsFunction {
   readonly signature: JsSignature;
   readonly fn: (...args: unknown[]) => unknown;
+  /** Gets the time of the calls. */
+  readonly profiler?: QueryProfiler | undefined;
 }
 
 /** JavaScript functions by their ids in plans. An entry lives as long as its `udf`. */

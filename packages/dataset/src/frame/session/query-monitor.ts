@@ -1,8 +1,11 @@
-import type { EventSource, JobEvents } from "@tutti/runtime";
+import type { EventSource, Executor, JobEvents, StreamReport } from "@tutti/runtime";
+import { describeFailure } from "@tutti/runtime/internal";
 import { guardLogger, prometheusMetric } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { jobLabel } from "../../base/queries/job-label.ts";
+import { QueryProfiler } from "../../base/queries/query-profiler.ts";
 import type { Logger } from "../../base/warnings/logger.ts";
+import type { StreamWatch } from "./frame-host.ts";
 import type { FrameSession } from "./frame-session.ts";
 import type { QueryObserver } from "./running-queries.ts";
 import type { RunningQuery } from "./running-query.ts";
@@ -15,6 +18,8 @@ interface Emitter extends EventSource<JobEvents> {
 
 /** The caller has ended these queries, so they are no failures for an operator. */
 const endedByCaller: ReadonlySet<string> = new Set(["canceled", "executor-closed"]);
+
+const profileEveryMs = 250;
 
 /** Contexts can share an executor and its events, so ids are unique in the thread. */
 let queryCount = 0;
@@ -30,31 +35,72 @@ export class QueryMonitor implements QueryObserver {
     rowCount: 0,
   };
 
-  constructor(events: EventSource<JobEvents>, logger: Logger | undefined) {
+  readonly #isRemote: boolean;
+
+  constructor({ events, isRemote }: Pick<Executor, "events" | "isRemote">, logger: Logger | undefined) {
     this.#emitter = events;
+    this.#isRemote = isRemote;
     this.logger = logger ? guardLogger(logger) : undefined;
+  }
+
+  labelOf(name: string): string | undefined {
+    const isHeard = this.#isHeard("queryStarted") || this.#isHeard("queryFinished") || this.logger !== undefined;
+    // The call site costs a stack trace. The job of a loop over rows starts too late to find it by itself.
+    return isHeard || this.#isRemote ? jobLabel(name) : undefined;
   }
 
   onStart(query: RunningQuery): ReturnType<QueryObserver["onStart"]> {
     const { name } = query.call;
-    const isHeard = (["queryStarted", "queryFinished"] as const).some((one) => this.#emitter.listenerCount?.(one));
-    // The call site costs a stack trace.
-    const about = { queryId: (queryCount += 1), name, label: isHeard || this.logger ? jobLabel(name) : name };
+    const label = query.call.label ?? this.labelOf(name);
+    if (label !== undefined) query.scope.label = label;
+    const about = { queryId: (queryCount += 1), name, label: label ?? name };
     const startedMs = performance.now();
     this.#emitter.emit?.("queryStarted", { ...about, atMs: startedMs });
+    const endProfile = this.#isHeard("queryProfiled") ? this.#profile(query, about.queryId) : undefined;
     return (failure) => {
+      endProfile?.();
       const atMs = performance.now();
       const error = failure && DatasetError.from(failure.error);
       this.#onFinished({
         ...about,
         outcome: error === undefined ? "succeeded" : "failed",
-        ...(error && { error: { code: error.code, message: error.message } }),
+        ...(error && { error: { ...describeFailure(error), code: error.code, message: error.message } }),
         rowCount: query.rowCount,
         durationMs: atMs - startedMs,
         queuedMs: query.waits.totalMs,
         atMs,
       });
     };
+  }
+
+  /** Returns where streams report to: the events, and the master of a cluster. */
+  watchOfStreams(reportToMaster: ((report: StreamReport) => void) | undefined): StreamWatch {
+    return {
+      report: (report) => {
+        this.#emitter.emit?.("streamReported", report);
+        reportToMaster?.(report);
+      },
+      // The driver of a master with a page listens to the profiles.
+      isShown: () => this.#isHeard("streamReported") || this.#isHeard("queryProfiled"),
+    };
+  }
+
+  #isHeard(name: keyof JobEvents): boolean {
+    return (this.#emitter.listenerCount?.(name) ?? 0) > 0;
+  }
+
+  /** Reports the profile of a query as it changes. Returns the function that reports the last change. */
+  #profile({ scope }: RunningQuery, queryId: number): () => void {
+    let timer: NodeJS.Timeout | undefined;
+    const report = (): void => {
+      if (timer === undefined) return;
+      clearTimeout(timer);
+      timer = undefined;
+      this.#emitter.emit?.("queryProfiled", { queryId, ...profiler.read(), atMs: performance.now() });
+    };
+    const profiler = new QueryProfiler(() => void (timer ??= setTimeout(report, profileEveryMs).unref()));
+    scope.profiler = profiler;
+    return report;
   }
 
   async metrics(session: FrameSession): Promise<string> {

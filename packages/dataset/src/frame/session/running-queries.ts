@@ -11,6 +11,8 @@ import type { DetachedProgram } from "../../base/detached/detached-program.ts";
 export interface QueryObserver {
   /** Returns the function to call at the end of the query. undefined as its argument: the query has succeeded. */
   readonly onStart: (query: RunningQuery) => (failure: { readonly error: unknown } | undefined) => void;
+  /** Returns the label of an action that is called now. undefined: nobody shows it. */
+  readonly labelOf: (name: string) => string | undefined;
   readonly logger: Logger | undefined;
 }
 

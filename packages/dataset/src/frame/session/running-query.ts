@@ -11,6 +11,8 @@ import type { QueryOptions } from "../data-frame.ts";
 export interface QueryCall {
   /** The name of its method. */
   readonly name: string;
+  /** The name with its call site. Default: that of the start of the query. */
+  readonly label?: string | undefined;
   /** It keeps the functions and the rows of the query alive. undefined: the action creates a frame. */
   readonly plan?: PlanNode;
   readonly options: { readonly [Name in keyof QueryOptions]?: QueryOptions[Name] | undefined };

@@ -16,14 +16,15 @@ export function explainPlan(plan: ResolvedPlan, depth: number = 0): string {
   for (let top = pending.pop(); top !== undefined; top = pending.pop()) {
     const isCut = lines.length >= repeatingLinesMax && shown.has(top.node);
     shown.add(top.node);
-    lines.push(`${"  ".repeat(top.depth)}${describe(top.node)}${isCut ? " (as above)" : ""}`);
+    lines.push(`${"  ".repeat(top.depth)}${nodeText(top.node)}${isCut ? " (as above)" : ""}`);
     if (isCut) continue;
     for (const input of inputsOf(top.node).toReversed()) pending.push({ node: input, depth: top.depth + 1 });
   }
   return lines.join("\n");
 }
 
-function describe(plan: ResolvedPlan): string {
+/** Formats a node without its inputs. */
+export function nodeText(plan: ResolvedPlan): string {
   switch (plan.kind) {
     case "scan":
       return `Scan ${plan.scan.format} [${hideSecrets(plan.scan.paths.join(", "))}] (${names(plan)})`;
@@ -106,6 +107,10 @@ export function resolvedText(expression: Resolved): string {
     case "cast":
       return `${expression.isTry ? "try_cast" : "cast"}(${resolvedText(expression.input)} as ${typeText(expression.type)})`;
     case "call": {
+      const [first, ...others] = expression.args;
+      // The first argument of a UDF is its signature.
+      if (expression.name === "js_call" && first?.kind === "literal" && typeof first.value === "string")
+        return callText((JSON.parse(first.value) as { readonly name: string }).name, others.map(resolvedText));
       const text = callText(expression.name, expression.args.map(resolvedText), expression.isDistinct);
       return expression.filter === undefined ? text : `${text} where ${resolvedText(expression.filter)}`;
     }

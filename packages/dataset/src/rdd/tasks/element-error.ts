@@ -1,4 +1,5 @@
 import { RuntimeError } from "@tutti/runtime";
+import { thrownText } from "@tutti/runtime/internal";
 import { messageOf } from "@tutti/stdx";
 import { DatasetError, isRuntimeError } from "../../base/dataset-error.ts";
 import { hideSecrets } from "../../base/hide-secrets.ts";
@@ -21,7 +22,7 @@ export function rejectPromise(value: unknown, subject: string): void {
 
 /** Adds the source element to the error of a user's function. */
 export function elementError(thrown: unknown, element: unknown): RuntimeError {
-  const what = messageOf(thrown);
+  const what = thrownText(thrown);
   return new RuntimeError("task-failed", `${what}, while processing the element ${shorten(element)}`, {
     cause: thrown,
   });

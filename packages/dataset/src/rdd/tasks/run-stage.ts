@@ -2,6 +2,7 @@ import type { TaskContext, TaskOutput } from "@tutti/runtime";
 import { withWarningNotes } from "../../base/warnings/task-warnings.ts";
 import { watchTask } from "../../base/queries/watch-task.ts";
 import { withAccumulators } from "../accumulator.ts";
+import { withCountedInputs } from "./count-inputs.ts";
 import { withInputFile } from "./element-error.ts";
 import { openOutput } from "./open-output.ts";
 import { withOwnRows } from "./own-rows.ts";
@@ -30,7 +31,7 @@ export async function runRddStage(context: TaskContext): Promise<TaskOutput> {
   const stopWatching = mayWait ? watchTask(context, () => ended.abort()) : undefined;
   try {
     return await withWarningNotes(async () => {
-      const output = await withAccumulators(context, () => runTask(context, ended.signal));
+      const output = await withAccumulators(context, () => runTask(withCountedInputs(context), ended.signal));
       const { isRepeat = false } = context.args as StageProgram;
       return { ...output, notes: isRepeat ? [] : output.notes };
     });
@@ -62,7 +63,10 @@ async function runProgram(context: TaskContext, signal: AbortSignal): Promise<Ta
   try {
     const joined = await joinedRows(branch, context);
     const pipeline = openPipeline(joined ? { ...branch, steps: branch.steps.slice(1) } : branch, context, output);
+    // The rows of inputs are counted as they are read.
+    const meter = "input" in branch.source || "inputs" in branch.source ? undefined : context.meter;
     for await (const batch of joined ?? batchesOf(branch.source, context, signal)) {
+      meter?.addRows(batch.length);
       if (await pipeline.push(batch).catch(nameFile)) return await output.finish();
     }
     await pipeline.end().catch(nameFile);

@@ -41,5 +41,5 @@ test("a line of a text file may contain U+10FFFF", async () => {
 test("a query on a file whose line ends change can be profiled", async () => {
   const { file } = await fileWith("a.txt", { end: "\n", at: 100_000, tail: "\na\r\nb\n" });
   await using tutti = createContext();
-  expect(await tutti.read.text(file).explain({ analyze: true })).toContain("READ_CSV");
+  expect(await tutti.read.text(file).explain({ analyze: true })).toContain("in the driver");
 });

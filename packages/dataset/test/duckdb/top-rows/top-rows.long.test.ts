@@ -109,7 +109,8 @@ test.each(queries)("top rows by %s are the same in a large cache", async (_, que
 });
 
 test("a sort with a limit reads the last rows of a large cache first", async () => {
-  expect(await cache.orderBy(col("id").desc()).limit(2).explain({ analyze: true })).toContain("rowid");
+  const profile = await cache.orderBy(col("id").desc()).limit(2).explain({ analyze: true });
+  expect(profile.split("== Profile ==")[1]).toContain("rowid");
 });
 
 test.each<[string, number[]]>([

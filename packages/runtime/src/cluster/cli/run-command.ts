@@ -1,3 +1,4 @@
+import { setTimeout as delay } from "node:timers/promises";
 import { formatAddress, messageOf } from "@tutti/stdx";
 import { exitCodes } from "@tutti/stdx/server";
 import { RuntimeError } from "../../runtime-error.ts";
@@ -8,10 +9,10 @@ import type { MasterQuestion } from "../wire/driver-messages.ts";
 import { noMasterStatus } from "../launch/launcher.ts";
 import { masterOptionNames, startMaster } from "../master/master.ts";
 import type { MasterReport } from "../wire/master-report.ts";
-import { openHistory } from "../summary/history.ts";
-import { countText } from "../summary/texts.ts";
-import { metricsOf } from "../web/metrics.ts";
-import { startWebServer } from "../web/web-server.ts";
+import { openHistory } from "../../monitor/summary/history.ts";
+import { countText } from "../../monitor/summary/texts.ts";
+import { metricsOf } from "../../monitor/web/metrics.ts";
+import { startWebServer } from "../../monitor/web/web-server.ts";
 import { startWorker } from "../worker/worker.ts";
 import { workerOptionNames } from "../worker/worker-options.ts";
 import { help } from "./help.ts";
@@ -94,7 +95,10 @@ async function run(command: string, given: Arguments, io: CommandIo): Promise<nu
     case "kill": {
       const asks = command === "kill" || command === "forget";
       const question: MasterQuestion = asks ? { kind: command, job: id ?? "" } : { kind: "report" };
-      return answer(command, id, await askMaster({ ...defined(given), signal: io.signal }, question), { given, io });
+      const ask = (one: MasterQuestion): Promise<MasterReport> =>
+        askMaster({ ...defined(given), signal: io.signal }, one);
+      const report = await ask(question);
+      return answer(command, id, command === "kill" ? await untilEnded(id, report, ask) : report, { given, io });
     }
     default:
       throw new RuntimeError(
@@ -102,6 +106,24 @@ async function run(command: string, given: Arguments, io: CommandIo): Promise<nu
         `unknown command ${JSON.stringify(command)}; tutti help lists the commands`,
       );
   }
+}
+
+/** The tasks of a killed job have a second to stop. */
+const killWait = { everyMs: 100, timesMax: 30 } as const;
+
+/** Returns the first report in which a killed job has ended, or else the last one. */
+async function untilEnded(
+  id: string | undefined,
+  first: MasterReport,
+  ask: (question: MasterQuestion) => Promise<MasterReport>,
+): Promise<MasterReport> {
+  let report = first;
+  const isOpen = (): boolean => report.jobs.some(({ job, endedAtMs }) => job === id && endedAtMs === undefined);
+  for (let count = 0; count < killWait.timesMax && isOpen(); count += 1) {
+    await delay(killWait.everyMs);
+    report = await ask({ kind: "report" });
+  }
+  return report;
 }
 
 function answer(

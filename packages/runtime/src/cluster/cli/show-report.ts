@@ -1,6 +1,7 @@
 import { alignColumns } from "@tutti/stdx";
-import { exclusionTexts, slowTaskText, workerStateOf } from "../summary/texts.ts";
-import type { JobReport, JobStageReport, MasterReport } from "../wire/master-report.ts";
+import { exclusionTexts, partitionText, slowTaskText, workerStateOf } from "../../monitor/summary/texts.ts";
+import type { JobReport, JobStageReport } from "../../monitor/summary/reports.ts";
+import type { MasterReport } from "../wire/master-report.ts";
 
 type Cell = string | number;
 
@@ -53,8 +54,9 @@ const stageColumns: Readonly<Record<string, (stage: JobStageReport) => Cell | un
   spilled: ({ spilledBytes }) => spilledBytes,
   "p50 ms": ({ ran }) => ran?.medianMs,
   "p95 ms": ({ ran }) => ran?.p95Ms,
-  "longest ms": ({ ran }) => ran?.longestMs,
-  "slowest partition": ({ slowestPartition }) => slowestPartition,
+  "longest ms": ({ slowestMs }) => slowestMs,
+  "slowest partition": (stage) =>
+    stage.slowestPartition === undefined ? undefined : partitionText(stage.slowestPartition, stage),
 };
 
 function titleOf({ name, label }: JobReport): string {

@@ -11,7 +11,7 @@ import type { JobGraph } from "../../core/job.ts";
 import { checkJob } from "../../jobs/check-job.ts";
 import type { Executor } from "../../executor/executor.ts";
 import type { CloseOptions } from "../../calls/open-work.ts";
-import type { JobResult, RunOptions } from "../../jobs/job-result.ts";
+import type { JobResult, RunOptions, WatchedRunOptions } from "../../jobs/job-result.ts";
 import { eventListenerOf } from "../../logger.ts";
 import { RuntimeError } from "../../runtime-error.ts";
 import { captureJob, type CapturedJob } from "../wire/captured-job.ts";
@@ -190,8 +190,8 @@ export async function connectCluster(coord: string, options: ConnectClusterOptio
       return await connection.detach({ ...captured, code: captured.code.map((one) => ({ ...one, bundle })) }, detach);
     }
   };
-  const attach = (job: string, run: RunOptions): Promise<JobResult> =>
-    interruptibly(`the wait for ${job}`, run, (interrupt) => connection.attach(job, interrupt));
+  const attach = (job: string, run: WatchedRunOptions): Promise<JobResult> =>
+    interruptibly(`the wait for ${job}`, run, (interrupt) => connection.attach(job, interrupt, run.onJobId));
   const useName: DetachedRunParts["useName"] = (question, run = {}) =>
     interruptibly(question.name, run, (interrupt) =>
       raceAbort(connection.useName(question), interrupt, (aborted) => aborted.reason as Error),
@@ -212,9 +212,9 @@ export async function connectCluster(coord: string, options: ConnectClusterOptio
     close: (limits?: CloseOptions) => calls.work.close(limits, close),
     [Symbol.asyncDispose]: () => calls.work.close(undefined, close),
   });
-  const executor = executorWith(async (job, run = {}) => {
+  const executor = executorWith(async (job, run: WatchedRunOptions = {}) => {
     const captured = capture(job);
-    return await interruptibly(job.name, run, (interrupt) => connection.run(captured, interrupt));
+    return await interruptibly(job.name, run, (interrupt) => connection.run(captured, interrupt, run.onJobId));
   });
   return Object.assign(executor, {
     startDetached: (job: JobGraph, detach: DetachOptions = {}) => {

@@ -71,7 +71,7 @@ export function detachedRuns(name: string, parts: DetachedRunParts): Required<Pi
 
   const run: Executor["run"] = async ({ identity, ...job }, options = {}) => {
     const number = (jobCount = nextNumber());
-    const captured = capture(job);
+    const captured = capture({ ...job, label: `${name}: ${job.label ?? job.name}` });
     const content = workOf(job, captured, identity);
     const { numbered, receipts } = await read(options);
     const work = receipts.has(closedId) ? digestOf([content, receipts.get(closedId)], {}).hash : content;
@@ -124,7 +124,7 @@ const unchecked = "whose functions and inputs are unknown; if they have changed,
 function workOf(job: JobGraph, { graph, code }: CapturedJob, identity: JobIdentity | undefined): string {
   const { facts, volatile, isWhole = false } = identity ?? {};
   if (isWhole) return digestOf(facts, { volatile }).hash;
-  const stages = graph.stages.map((stage) => ({ ...stage, module: stage.module.specifier }));
+  const stages = graph.stages.map(({ label: _, ...stage }) => ({ ...stage, module: stage.module.specifier }));
   const functions = code.map(({ closures, broadcasts, bundle }) => [
     contentOfClosures(closures, broadcasts),
     bundle !== undefined && "env" in bundle ? bundle.env : undefined,

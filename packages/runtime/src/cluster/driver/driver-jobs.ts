@@ -4,7 +4,7 @@ import type { EventEmitter } from "eventemitter3";
 import type { Clock } from "../../clock.ts";
 import { decodeRows } from "../../codec/rows-codec.ts";
 import type { JobEvents } from "../../core/job-events.ts";
-import type { JobResult } from "../../jobs/job-result.ts";
+import type { JobResult, WatchedRunOptions } from "../../jobs/job-result.ts";
 import { reviveError } from "../../jobs/portable-error.ts";
 import { joined } from "../../jobs/run-job.ts";
 import { RuntimeError } from "../../runtime-error.ts";
@@ -17,11 +17,11 @@ const cancelGraceMs = 5_000;
 
 export interface JobRequests {
   /** Runs a job. Aborting cancels it on the cluster first. */
-  run(job: CapturedJob, interrupt: AbortSignal): Promise<JobResult>;
+  run(job: CapturedJob, interrupt: AbortSignal, onJobId?: WatchedRunOptions["onJobId"]): Promise<JobResult>;
   /** Starts a detached job. Resolves to its name once the master has logged it. */
   detach(job: CapturedJob, options: DetachOptions): Promise<NamedJob>;
   /** Waits for the result of a detached job. Aborting ends only the waiting. */
-  attach(job: string, interrupt: AbortSignal): Promise<JobResult>;
+  attach(job: string, interrupt: AbortSignal, onJobId?: WatchedRunOptions["onJobId"]): Promise<JobResult>;
 }
 
 /** The open jobs of a driver. They outlive single links and masters. */
@@ -126,7 +126,7 @@ export function createDriverJobs(parts: DriverJobsParts): DriverJobs {
   };
 
   const requests: JobRequests = {
-    async run(job, interrupt) {
+    async run(job, interrupt, onJobId) {
       const { name } = job.graph;
       checkOpen(name);
       const request = `${driver}/${(idCount += 1)}`;
@@ -135,6 +135,7 @@ export function createDriverJobs(parts: DriverJobsParts): DriverJobs {
         if (open.isCanceled) send({ kind: "cancelJob", request });
       };
       const open: OpenJob = { ...openJob(idCount, name), ask };
+      onJobId?.(open.id);
       let stopGrace: (() => void) | undefined;
       const cancel = (): void => {
         open.isCanceled = true;
@@ -162,11 +163,12 @@ export function createDriverJobs(parts: DriverJobsParts): DriverJobs {
         detaching.delete(request);
       }
     },
-    async attach(job, interrupt) {
+    async attach(job, interrupt, onJobId) {
       checkOpen(`the result of ${job}`);
       const request = `${driver}/${(idCount += 1)}`;
       const ask = (): void => send({ kind: "attach", request, job });
       const open: OpenJob = { ...openJob(idCount, job), ask };
+      onJobId?.(open.id);
       const cancel = (): void => {
         send({ kind: "leaveJob", request });
         open.done.reject(interrupt.reason);

@@ -15,6 +15,7 @@ import { createMasterCalls } from "./master-calls.ts";
 import type { CallNote } from "../../calls/call-notes.ts";
 import { noteReceiver } from "../../calls/received-answers.ts";
 import { createDriverJobs, type DriverJobs, type JobRequests } from "./driver-jobs.ts";
+import { DriverReports } from "./driver-reports.ts";
 import type { DriverProgram } from "../wire/driver-program.ts";
 
 /** The driver's connection to the elected master. It outlives single links and masters. */
@@ -69,8 +70,7 @@ class ReconnectingDriver implements MasterConnection {
   readonly #slotWaiters = new Set<() => void>();
   /** Released keys that no master knows about yet. */
   readonly #unreleased = new Set<string>();
-  /** The last reports of running streams, and of ended ones that no master knows about yet. */
-  readonly #streams = new Map<string, StreamReport>();
+  readonly #reports: DriverReports;
   /** Settles when there is a link to a master. */
   #linked = Promise.withResolvers<void>();
   #channel: Channel | undefined;
@@ -87,6 +87,7 @@ class ReconnectingDriver implements MasterConnection {
     const { driver, emitter, program, clock = processClock } = options;
     this.#options = options;
     this.#clock = clock;
+    this.#reports = new DriverReports(emitter);
     this.#explain = options.explain ?? (() => "check that a master is running");
     const shared = { driver, announcer: this.#announcer, send: (message: FromDriver): void => this.#send(message) };
     this.#jobs = createDriverJobs({
@@ -97,9 +98,9 @@ class ReconnectingDriver implements MasterConnection {
       isLinked: () => this.#welcomed,
     });
     const { requests } = this.#jobs;
-    this.run = (job, interrupt) => requests.run(job, interrupt);
+    this.run = (job, interrupt, onJobId) => requests.run(job, interrupt, onJobId);
     this.detach = (job, how) => requests.detach(job, how);
-    this.attach = (job, interrupt) => requests.attach(job, interrupt);
+    this.attach = (job, interrupt, onJobId) => requests.attach(job, interrupt, onJobId);
     this.calls = createMasterCalls({
       ...shared,
       program,
@@ -146,7 +147,7 @@ class ReconnectingDriver implements MasterConnection {
       onMessage: (message) => {
         const told = message as ToDriver;
         this.#handle(told);
-        if (told.kind === "welcome") this.#welcome();
+        if (told.kind === "welcome") this.#welcome(told.isWatched);
       },
       onDown: () => down.resolve(),
     });
@@ -166,6 +167,7 @@ class ReconnectingDriver implements MasterConnection {
     until.removeEventListener("abort", onEnd);
     this.#channel = undefined;
     this.#welcomed = false;
+    this.#reports.disconnect();
     this.#startWaiting();
     // Jobs are requested again. Calls are not, because another master does not know them.
     const lost = new RuntimeError("worker-lost", "the link to the master was lost while calls were in flight");
@@ -188,15 +190,14 @@ class ReconnectingDriver implements MasterConnection {
   }
 
   reportStream(report: StreamReport): void {
-    if (report.state === "running" || !this.#welcomed) this.#streams.set(report.stream, report);
-    else this.#streams.delete(report.stream);
-    if (this.#welcomed) this.#send({ kind: "stream", report });
+    this.#reports.reportStream(report);
   }
 
   async close(): Promise<void> {
     if (this.#isClosed) return;
     this.#isClosed = true;
     this.#stopWaiting?.();
+    this.#reports.close();
     this.#send({ kind: "bye" });
     this.#announcer.close();
     this.#failAll(new RuntimeError("executor-closed", "the executor was closed"));
@@ -272,7 +273,7 @@ class ReconnectingDriver implements MasterConnection {
     }
   }
 
-  #welcome(): void {
+  #welcome(isWatched: boolean): void {
     this.#welcomed = true;
     this.#sentPackageCount = 0;
     this.#stopWaiting?.();
@@ -280,7 +281,7 @@ class ReconnectingDriver implements MasterConnection {
     for (const { message } of this.#nameQuestions.values()) this.#send(message);
     for (const key of this.#unreleased) this.#send({ kind: "release", key });
     this.#unreleased.clear();
-    for (const report of this.#streams.values()) this.reportStream(report);
+    this.#reports.connect(this.#channel, isWatched);
     this.#linked.resolve();
     this.#linked = Promise.withResolvers();
   }

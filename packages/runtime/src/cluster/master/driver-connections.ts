@@ -6,6 +6,8 @@ import type { JobEvents } from "../../core/job-events.ts";
 import type { StreamReport } from "../../core/stream-report.ts";
 import type { KeptByKey } from "../../jobs/kept.ts";
 import { portError } from "../../jobs/portable-error.ts";
+import { clusterEventNames, jobEventNames } from "../../monitor/summary/logged-event.ts";
+import type { WorkReport } from "../../monitor/summary/reports.ts";
 import { RuntimeError } from "../../runtime-error.ts";
 import type { DriverWarning } from "../../shipping/state/expected-state.ts";
 import type { CapturedJob } from "../wire/captured-job.ts";
@@ -24,6 +26,8 @@ export interface DriverConnection {
   readonly kept: KeptByKey<ClusterBlock>;
   /** The last report of each of its running streams. */
   readonly streams: Map<string, StreamReport>;
+  /** The last report of each query, map and actor that it is running, by id. */
+  readonly work: Map<string, WorkReport>;
   readonly checkVersions: VersionCheck;
   /**
    * Replaces the link of the driver. Returns false if this link is older than the current one, because its first
@@ -128,6 +132,7 @@ export function createDriverConnection(driver: string, pool: WorkerPool): Driver
     driver,
     kept: new Map(),
     streams: new Map(),
+    work: new Map(),
     attach(next, linkNumber) {
       if (linkNumber < newestLink) return false;
       newestLink = linkNumber;
@@ -222,27 +227,9 @@ export function createDriverConnection(driver: string, pool: WorkerPool): Driver
   };
 }
 
-const eventNames = [
-  "jobStarted",
-  "stageStarted",
-  "taskStarted",
-  "taskFinished",
-  "taskFailed",
-  "taskStopped",
-  "stageFinished",
-  "jobFinished",
-  "workerJoined",
-  "workerLost",
-  "workerPaused",
-  "workerExcluded",
-  "workerSpared",
-  "workerReleased",
-  "keptLost",
-] as const satisfies readonly (keyof JobEvents)[];
-
 /** Passes all events of an emitter to `tell`. */
 export function forwardEvents(emitter: EventEmitter<JobEvents>, tell: (event: DriverEvent) => void): void {
-  for (const name of eventNames) {
+  for (const name of [...jobEventNames, ...clusterEventNames, "keptLost"] as const) {
     emitter.on(name, (told: unknown) => tell({ name, told } as DriverEvent));
   }
 }

@@ -1,13 +1,13 @@
 import type { JobFailure } from "../../core/job-events.ts";
 import type { LoggedEnd, LoggedJob, MasterRecord } from "../../core/master-state.ts";
-import type { ClusterSummary } from "../summary/cluster-summary.ts";
-import type { JobRecord } from "../summary/logged-event.ts";
+import type { EventSummary } from "../../monitor/summary/event-summary.ts";
+import type { JobRecord } from "../../monitor/summary/logged-event.ts";
 import type { MasterLog } from "./master-log.ts";
 
 export interface RecordParts {
   readonly log: MasterLog;
   /** The summary of the events that `onEvent` gets, and of earlier ones. */
-  readonly summary: ClusterSummary;
+  readonly summary: EventSummary;
   /** Aborts when this master loses its leadership. */
   readonly signal: AbortSignal;
   /** Called with each event and its job. */

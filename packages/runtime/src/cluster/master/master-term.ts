@@ -21,7 +21,8 @@ import type { FromDriver, JobEnd, MasterQuestion, SentJob } from "../wire/driver
 import { loggedFailure, reportJobRecords, type RecordParts } from "./job-records.ts";
 import { createKeptOutputs, type KeptOutputs } from "./kept-outputs.ts";
 import { exclusionsIn, loggedExclusion } from "./logged-exclusions.ts";
-import type { MasterReport, WorkerReport } from "../wire/master-report.ts";
+import type { WorkerReport, WorkReport } from "../../monitor/summary/reports.ts";
+import type { MasterReport } from "../wire/master-report.ts";
 import type { ClusterBlock } from "../wire/messages.ts";
 import { runLoggedJob } from "./run-logged-job.ts";
 import { disposeValues, WorkerPool } from "./worker-pool.ts";
@@ -45,6 +46,8 @@ export interface TermParts extends TermOptions, RecordParts {
   readonly seal: StoreSeal;
   /** Address of this master, for reports. */
   readonly address: string;
+  /** True if the master has a page or an event log. Default: false. */
+  readonly isWatched?: boolean;
   /** Names of the workers that are registered when the term begins. The master waits for their reports. */
   readonly members: readonly string[];
   /**
@@ -183,7 +186,8 @@ class Term implements MasterTerm {
           connection = this.#connectionOf(told.driver);
           if (!connection.attach(channel, told.linkNumber)) return link.destroy();
           this.#endUnwanted(told.driver, { openRequests: new Set(told.openRequests), givenUp: undefined });
-          channel.send({ kind: "welcome", master: this.#parts.address, slotCount: this.#pool.slotCount() });
+          const { address: master, isWatched = false } = this.#parts;
+          channel.send({ kind: "welcome", master, slotCount: this.#pool.slotCount(), isWatched });
         } else if (told.kind === "ask") {
           this.#answer(told.question)
             .then((report) => channel.send({ kind: "answer", id: told.id, report }))
@@ -256,6 +260,9 @@ class Term implements MasterTerm {
       case "stream":
         this.#reportStream(connection, told.report);
         break;
+      case "work":
+        this.#reportWork(connection, told.report);
+        break;
       case "bye":
         this.#giveUp(connection.driver, "its driver has closed");
         break;
@@ -270,6 +277,14 @@ class Term implements MasterTerm {
     for (const other of this.#drivers.values()) other.streams.delete(report.stream);
     if (report.state === "running") streams.set(report.stream, report);
     this.#parts.onEvent("streamReported", { ...report });
+  }
+
+  #reportWork({ driver, work }: DriverConnection, given: WorkReport): void {
+    // Each driver counts its work from 1.
+    const report = { ...given, work: `${given.work}.${driver.slice(0, 4)}` };
+    if (report.state === "running") work.set(report.work, report);
+    else work.delete(report.work);
+    this.#parts.onEvent("workReported", report);
   }
 
   #connectionOf(driver: string): DriverConnection {
@@ -425,6 +440,8 @@ class Term implements MasterTerm {
     const connection = this.#drivers.get(driver);
     for (const report of connection?.streams.values() ?? [])
       this.#parts.onEvent("streamReported", { ...report, state: "lost" });
+    for (const report of connection?.work.values() ?? [])
+      this.#parts.onEvent("workReported", { ...report, state: "unfinished", endedAtMs: this.#parts.clock.wallMs() });
     connection?.close();
     this.#drivers.delete(driver);
     const usedBundles = [...this.#drivers.values()].flatMap((other) => other.bundleHashes());

@@ -3,6 +3,7 @@ import type { JobGraph, StageReport } from "../../core/job.ts";
 import type { StreamReport } from "../../core/stream-report.ts";
 import type { TaskNote } from "../../core/task.ts";
 import type { PortableError } from "../../jobs/portable-error.ts";
+import type { WorkReport } from "../../monitor/summary/reports.ts";
 import type { MasterReport } from "./master-report.ts";
 import type { Announcement, NoteMessage, ToWorker, WarningMessage, WorkerAnswer } from "./messages.ts";
 import type { PackageVersion } from "./used-packages.ts";
@@ -51,6 +52,7 @@ export type FromDriver =
   /** The packages that the driver's functions use. Sent before the work that needs new ones. */
   | { readonly kind: "packages"; readonly packages: readonly PackageVersion[] }
   | { readonly kind: "stream"; readonly report: StreamReport }
+  | { readonly kind: "work"; readonly report: WorkReport }
   /** Sent again over each link until it is answered. */
   | ({ readonly kind: "useName"; readonly id: string } & NameQuestion)
   | { readonly kind: "bye" }
@@ -85,7 +87,8 @@ export interface NumberedJob {
 
 /** Messages from the master to a driver. */
 export type ToDriver =
-  | { readonly kind: "welcome"; readonly master: string; readonly slotCount: number }
+  /** `isWatched`: the master has a page or an event log, so the driver reports its own work. */
+  | { readonly kind: "welcome"; readonly master: string; readonly slotCount: number; readonly isWatched: boolean }
   | { readonly kind: "slots"; readonly slotCount: number }
   | { readonly kind: "event"; readonly request: string | undefined; readonly event: DriverEvent }
   /** Blocks of one partition of the result. They precede `jobEnded`. */

@@ -1,5 +1,5 @@
 import { tmpdir } from "node:os";
-import { startMetricsServer, type MetricsSource } from "../web/metrics-server.ts";
+import { startMetricsServer, type MetricsSource } from "../../monitor/web/metrics-server.ts";
 import { linkOptions, type ClusterAddress } from "../wire/cluster-link.ts";
 import { startBlockServers, type BlockServers } from "./block-servers.ts";
 import { openWorkerDirectory } from "./worker-directory.ts";

@@ -11,7 +11,7 @@ import { sqlName } from "../../../plan/functions/sql-type.ts";
 import type { EngineConnection } from "../../connection/engine-connection.ts";
 import { fromEngine } from "../../connection/engine-error.ts";
 import { connectEngine } from "../../connection/engine-instance.ts";
-import { meterQueries } from "../../connection/meter-queries.ts";
+import { meterBytes, profileStatements } from "../../profile/engine-profile.ts";
 import { mapRaw, readRaw, type ColumnReader } from "../../values/column-reader.ts";
 import { readerOf } from "../../values/value-reader.ts";
 import { convertStored } from "../convert-stored.ts";
@@ -137,9 +137,8 @@ export async function* readParquetRows(
 ): AsyncGenerator<Record<string, unknown>[]> {
   const directory = meter && (await openFragmentDirectory());
   const engine = await connectEngine({ scope: QueryScope.root(signal) });
-  let report: (() => Promise<void>) | undefined;
   try {
-    report = meter && directory && (await meterQueries(engine, meter, directory.path));
+    if (meter && directory) await profileStatements(engine, directory.path, (profile) => meterBytes(profile, meter));
     // The engine skips row groups outside of the range without reading them.
     const range = `where file_row_number >= ${start} and file_row_number < ${end}`;
     const result = await engine.open(
@@ -161,7 +160,6 @@ export async function* readParquetRows(
     throw unreadable(path, thrown);
   } finally {
     await engine.close();
-    await report?.();
     await directory?.remove();
   }
 }

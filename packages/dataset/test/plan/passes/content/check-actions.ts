@@ -126,6 +126,11 @@ const actions: Readonly<Record<string, Action>> = {
   },
   "the last rows": (frame) => frame.tail(1_000_000),
   "a step that needs an order": (frame) => frame.sample(1, 1).collect(),
+  "a profile": async (frame, _, tutti) => {
+    const listener = (): void => undefined;
+    tutti.events.on("queryProfiled", listener);
+    return await frame.collect().finally(() => tutti.events.off("queryProfiled", listener));
+  },
   "a cache": async (frame) => {
     const rows = await frame.cache().collect();
     await frame.unpersist();

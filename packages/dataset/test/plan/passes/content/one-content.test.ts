@@ -75,7 +75,7 @@ test("a use that numbers the rows of a limit sees the rows of the other use", as
 });
 
 const engineSql = (text: string): DataFrame => whole.sql(Object.assign([text], { raw: [text] }));
-const enginePlanOf = async (frame: DataFrame) => (await frame.explain({ analyze: true })).split("== Engine ==")[1];
+const enginePlanOf = async (frame: DataFrame) => (await frame.explain({ analyze: true })).split("== Profile ==")[1];
 
 describe("the engine reads the input of a window once if it can vary", () => {
   const sums =
@@ -111,15 +111,15 @@ describe("the engine reads the input of a window once if it can vary", () => {
           .withColumn("all", expr("count(*) over (partition by n)")),
     ],
   ])("%s", async (_, frameOf) => {
-    expect(await enginePlanOf(frameOf())).toMatch(/─ Window/);
+    expect(await enginePlanOf(frameOf())).toMatch(/ Window /);
   });
 
   test("and joins any other input with its groups", async () => {
     const sales: DataFrame = whole.sparkSql`select id, id % 5 as shop from range(99)`;
     expect(await enginePlanOf(sales.withColumn("last", expr("max(id) over (partition by shop)")))).not.toMatch(
-      /─ Window/,
+      / Window /,
     );
-    expect(await enginePlanOf(sales.selectExpr("sum(id) over (partition by shop)"))).not.toMatch(/─ Window/);
+    expect(await enginePlanOf(sales.selectExpr("sum(id) over (partition by shop)"))).not.toMatch(/ Window /);
   });
 });
 

@@ -97,7 +97,7 @@ test.each(newestOf)(
   async (_, newest) => {
     const cache = tutti.table("sales").alias("cached").cache();
     for (const rows of [tutti.table("sales"), cache]) {
-      expect(await newest(rows).explain({ analyze: true })).toContain("tutti_shared");
+      expect(await newest(rows).explain({ analyze: true })).toMatch(/Cte shared_/);
       expect((await newest(rows).collect()).map(({ day }) => day)).toEqual(Array.from({ length: 100 }, () => 59n));
     }
     await cache.unpersist();

@@ -102,6 +102,7 @@ export function openSession(place: PlanPlace): FrameSession {
     },
     warnings: new ContextWarnings({}),
     checkOpen: () => undefined,
+    streamWatch: { report: () => undefined, isShown: () => false },
     newKey: () => `plan_${(keyCount += 1)}`,
     sql: new SqlSession(access, () => session),
     toRdd: noRdds,

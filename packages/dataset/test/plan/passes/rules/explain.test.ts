@@ -66,17 +66,19 @@ Aggregate by key: sum(c) as total
 });
 
 test("explain can run the query and show the engine's profile", async () => {
-  expect(await rows.filter((c) => c.a.gt(0)).explain({ analyze: true })).toMatch(/== Engine ==[\s\S]*TUTTI_LOCAL/i);
+  expect(await rows.filter((c) => c.a.gt(0)).explain({ analyze: true })).toMatch(
+    /== Profile ==[\s\S]*Rows of the program/,
+  );
 });
 
 test("EXPLAIN ANALYZE runs its query, and a plain EXPLAIN does not", async () => {
   const failing = "select int(concat('x', id)) from range(3)";
   await expect(tutti.sparkSql(`explain analyze ${failing}`).collect()).rejects.toMatchObject({ code: "invalid-cast" });
   expect(await tutti.sparkSql(`explain ${failing}`).count()).toBe(1);
-  expect((await tutti.sparkSql("explain analyze select 1").first())?.["plan"]).toContain("Total Time");
+  expect((await tutti.sparkSql("explain analyze select 1").first())?.["plan"]).toContain("== Profile ==");
 });
 
 test("explain can run a query on the elements of an RDD", async () => {
   const elements = tutti.parallelize([{ n: 1 }]).toDF(struct({ n: t.int }));
-  expect(await elements.explain({ analyze: true })).toContain("== Engine ==");
+  expect(await elements.explain({ analyze: true })).toContain("== Profile ==");
 });
