@@ -10,7 +10,7 @@ const runtimeLayers = ["executor/", "threads/(pool|inside)/", "threads/[^/]+$", 
 
 const bundledForSpark = "node_modules/(@bufbuild/protobuf|@connectrpc|@uwdata)/|^packages/spark-wire/";
 
-/** The build replaces the module that uses them by the text of the masters' page. */
+/** The build replaces the module that uses them by the text of the monitor's page. */
 const buildOfPage = "node_modules/(preact|esbuild)/";
 
 export default {

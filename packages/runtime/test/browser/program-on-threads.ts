@@ -44,10 +44,15 @@ export async function checkProgram(page: ClusterPage, storePicture: (name: strin
       await page.shows("#slowest", /^stage 1, partition \d on thread \d, for [^\n]*$/);
       await page.shows("#tasks tbody", /^1\t\d\t[^\n]*KiB[^\n]*running/);
     });
+    const [[, slowest] = []] = await page
+      .rowsOf("tasks")
+      .then((rows) => rows.filter((cells) => cells.includes("running")));
     await storePicture("running-job");
     child.stdin.write("finish the job\n");
     await page.shows("#facts", /^succeeded/);
-    const [skewed = [], ...others] = (await page.rowsOf("tasks")).filter(([stage]) => stage === "1");
+    const tasks = (await page.rowsOf("tasks")).filter(([stage]) => stage === "1");
+    const skewed = tasks.find(([, partition]) => partition === slowest) ?? [];
+    const others = tasks.filter((cells) => cells !== skewed);
     const rowsRead = (cells: readonly string[]): number => Number(cells[5]?.replaceAll(",", ""));
     assert.ok(others.length === 3 && others.every((cells) => rowsRead(skewed) > 10 * rowsRead(cells)), String(skewed));
     await storePicture("skewed-job");

@@ -19,6 +19,7 @@ test("a master reads only the end of a log that is longer than any string, and s
   writeFileSync(file, `\n${elected(7)}\n{"eve`, { flag: "a" });
   const log = new EventLog(file, expect.unreachable);
   onTestFinished(() => log.close());
+  log.catchUp();
   expect([log.summary.cluster.term, log.hasSkipped]).toEqual([7, true]);
 });
 

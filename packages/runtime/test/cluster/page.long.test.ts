@@ -1,6 +1,9 @@
+import { execFile } from "node:child_process";
+import { promisify } from "node:util";
 import path from "node:path";
 import { scratchFolder } from "@tutti/testkit";
 import { expect, onTestFinished, test } from "vitest";
+import { tutti } from "../browser/cluster-page.ts";
 import { showJob } from "../../src/cluster/cli/show-report.ts";
 import type { JobGraph, StreamReport } from "../../src/index.ts";
 import { startLocalCluster, type LocalCluster, type LocalOptions } from "./local-cluster.ts";
@@ -104,4 +107,48 @@ test("a stream that continues in another process is not lost with its first one"
   await first.close();
   await expect.poll(shown).toContain("left lost 7");
   expect(await shown()).toContain("moved running 3");
+});
+
+test("the page of a master has the maps of its drivers, also after a takeover", async () => {
+  const cluster = await start();
+  const driver = await cluster.comeBack();
+  const listed = async (): Promise<string[]> => (await statesOn(cluster)).map((text) => text.replace(/:\d+/, ""));
+  const items = Promise.withResolvers<string>();
+  const parsed = driver.map(
+    (async function* () {
+      yield await items.promise;
+    })(),
+    function parse(text) {
+      return JSON.parse(text) as unknown;
+    },
+  );
+  await expect.poll(listed).toEqual(["map(parse) at page.long.test.ts running"]);
+  await cluster.restartMaster();
+  await expect.poll(listed).toEqual(["map(parse) at page.long.test.ts running"]);
+  items.resolve("{");
+  await expect(parsed).rejects.toMatchObject({ code: "task-failed" });
+  await expect.poll(listed).toEqual(["map(parse) at page.long.test.ts failed"]);
+  expect((await cluster.report()).jobs).toEqual([]);
+});
+
+test("the task that has held up a canceled job stays its slowest one", async () => {
+  const cluster = await start();
+  const driver = (await cluster.comeBack()).detachedAs("nightly");
+  void driver.run(gatedJob("waits", { directory: cluster.directory, gate: "never" })).catch(() => undefined);
+  await expect.poll(() => cluster.began()).toContain("waits.0");
+  const slowest = { stages: [{ doneCount: 0, slowestPartition: 0, slowestWorker: "w0" }], label: "nightly: waits" };
+  expect((await cluster.report()).jobs).toMatchObject([slowest]);
+  expect(await tutti(cluster.coord, "kill", "j1")).toMatch(/^j1 +nightly: waits +canceled /);
+  expect((await cluster.report()).jobs).toMatchObject([slowest]);
+});
+
+test("a program ends although a browser is connected to its page", async () => {
+  const index = new URL("../../src/index.ts", import.meta.url).href;
+  const program = `const { webAddress } = (await import("${index}")).createExecutor({ web: { port: 0 } });
+    const socket = (await import("node:net")).connect(webAddress).unref();
+    socket.write("GET /view HTTP/1.1\\r\\nHost: localhost\\r\\n\\r\\n");
+    const timer = setTimeout(() => {}, 60000);
+    socket.once("data", (bytes) => (console.log(String(bytes).slice(0, 15)), clearTimeout(timer)));`;
+  const args = ["--conditions=@tutti/source", "--input-type=module", "--eval", program];
+  expect((await promisify(execFile)(process.execPath, args, { timeout: 50_000 })).stdout).toBe("HTTP/1.1 200 OK\n");
 });

@@ -9,6 +9,7 @@ test("an event log of release 0.1.3 is continued, and its jobs and tasks count",
   const stored = await unpackStored(new URL("0.1.3.json", import.meta.url));
   onTestFinished(() => rm(stored, { recursive: true }));
   const log = new EventLog(path.join(stored, "events.jsonl"), expect.unreachable);
+  log.catchUp();
   onTestFinished(() => log.close());
   log.write("jobFinished", { master: "m", job: "j2", outcome: "succeeded" });
   log.catchUp();
