@@ -120,7 +120,7 @@ function isFunction(type: SomeType): boolean {
 }
 
 /** Replaces all that is in brackets by blanks, so that only the outer operators remain. */
-function outerText(text: string): string {
+export function outerText(text: string): string {
   let depth = 0;
   return text.replaceAll(/=>|./g, (token) => {
     if (")]}>".includes(token)) depth -= 1;
@@ -268,7 +268,10 @@ export function signatureText(
     )
     .map((one) => {
       const constraint = one.type === undefined ? "" : ` extends ${typeText(one.type, scope)}`;
-      return constraint.length > lineLengthMax ? one.name : `${one.name}${constraint}`;
+      // TypeDoc expands a record of functions, such as the commands of a machine. The options of the call explain it.
+      return constraint.length > lineLengthMax || constraint.startsWith(" extends Record<string, (")
+        ? one.name
+        : `${one.name}${constraint}`;
     });
   const start = shown.length === 0 ? name : `${name}<${shown.join(", ")}>`;
   const line = `${start}(${parameters.join(", ")}): ${result}`;

@@ -1,3 +1,5 @@
+import { outerText } from "./type-text.ts";
+
 const signatureLengthMax = 420;
 const typeParametersMax = 5;
 
@@ -9,7 +11,7 @@ export function unreadableSignatures(page: string): string[] {
   )) {
     if (code.length > signatureLengthMax)
       faults.push(`${name} has ${code.length} characters, at most ${signatureLengthMax}`);
-    if (generics.split(",").length > typeParametersMax)
+    if (outerText(generics.slice(1, -1)).split(",").length > typeParametersMax)
       faults.push(`${name} has more than ${typeParametersMax} type parameters`);
     if (/\b(infer|const) [A-Z]/.test(code)) faults.push(`${name} shows a computation of types`);
   }

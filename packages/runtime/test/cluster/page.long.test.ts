@@ -123,7 +123,7 @@ test("the page of a master has the maps of its drivers, also after a takeover", 
     },
   );
   await expect.poll(listed).toEqual(["map(parse) at page.long.test.ts running"]);
-  await cluster.restartMaster();
+  await cluster.restartMaster(() => Promise.resolve());
   await expect.poll(listed).toEqual(["map(parse) at page.long.test.ts running"]);
   items.resolve("{");
   await expect(parsed).rejects.toMatchObject({ code: "task-failed" });
