@@ -6,6 +6,8 @@ import type { FoundScan } from "./scan-format.ts";
 import { sqlText } from "../../plan/functions/sql-type.ts";
 import { hideSecrets } from "../../base/hide-secrets.ts";
 import { engineTextOf, fromEngine } from "../connection/engine-error.ts";
+import { textOf } from "./text-reading.ts";
+import { doubleType } from "../../plan/types/data-type.ts";
 
 interface LocateOptions {
   readonly scans: readonly ScanNode[];
@@ -83,8 +85,10 @@ async function placeOf(
   { columns, files, relationOf, locate }: FoundScan,
   connection: EngineConnection,
 ): Promise<{ readonly file: string; readonly line: number | undefined } | undefined> {
-  const sql = columns.find(({ name }) => name === column)?.sql;
-  if (sql === undefined) return undefined;
+  const found = columns.find(({ name }) => name === column);
+  if (found === undefined) return undefined;
+  // A file in which `nan` means NaN is not the one that has failed.
+  const sql = textOf(found, doubleType);
   for (const file of files) {
     const texts = `SELECT row_number() OVER () AS row, CAST(${sql} AS VARCHAR) AS text FROM ${relationOf([file])}`;
     const rows = await connection.rows(

@@ -216,8 +216,8 @@ export interface FoundColumn {
   readonly format?: TextFormat;
   /** The spelling that the sample has decided. undefined: the options of the scan apply. */
   readonly settled?: Pick<TextRule, "format" | "isGuessed" | "isLenient">;
-  /** True if `nan` means NaN in one of its files. The sample has the usual spelling instead. */
-  readonly keepsNan?: boolean | undefined;
+  /** True if `nan` means NaN in all its files. The sample has the usual spelling for each such value. */
+  readonly keepsNan?: boolean | "in-some-files" | undefined;
   /** Returns the part of `sample` that decides its type, and is quicker to get. undefined: all of it does. */
   readonly tellingValues?: () => readonly string[];
   /** Returns the first strings of the column, without NULL and blank ones. undefined: the format keeps none. */

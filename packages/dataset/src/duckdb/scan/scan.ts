@@ -39,7 +39,7 @@ import {
 } from "./scan-format.ts";
 import { declaredRules, mayBeAbsent } from "./stored-rules.ts";
 import { indexOfStored, plainNode } from "./stored-tree.ts";
-import { droppingMalformed, isTolerant, readingOf } from "./text-reading.ts";
+import { droppingMalformed, isTolerant, readingOf, textOf } from "./text-reading.ts";
 import { findText } from "./text/text-scan.ts";
 import { unionAll } from "./union-all.ts";
 import { convertAsLists, shortColumnBytesMax, wideColumnsMin } from "./wide-scan.ts";
@@ -233,9 +233,9 @@ export function selectFrom(
       ? []
       : {
           name: column.name,
-          sql: column.sql,
+          sql: textOf(column, type),
           type,
-          keepsNan: column.keepsNan,
+          keepsNan: column.keepsNan === true,
           isProven: isSameType(type, column.type) && column.isProven?.() === true,
         };
   });
@@ -353,7 +353,7 @@ function castSql(scan: ScanNode, column: FoundColumn, field: Field): string {
   }
   const reading = readingOfColumn(scan, column, field.type);
   if (scan.format === "json") return decodeJson(sql, field.type, reading);
-  const value = decodeText(sql, field.type, reading.file);
+  const value = decodeText(textOf(column, field.type), field.type, reading.file);
   if (reading.fail === undefined || value === sql) return value;
   return `coalesce(${value}, CASE WHEN ${isFilled(sql)} THEN ${reading.fail(sql, field.type)} END)`;
 }

@@ -14,7 +14,7 @@ import { hasSeparators } from "../../plan/nodes/read-settings.ts";
 import { declaredField } from "./needs-advice.ts";
 import { readError } from "./read-error.ts";
 import { placeOf, type FoundColumn, type FoundFormat } from "./scan-format.ts";
-import { isTolerant, whiteSpace } from "./text-reading.ts";
+import { isTolerant, textOf, whiteSpace } from "./text-reading.ts";
 
 /** The digits and signs that keyboards for Chinese and Japanese type, and their usual forms. */
 const wideChars = "０１２３４５６７８９．，－／";
@@ -138,7 +138,8 @@ function settle(column: FoundColumn, proposal: Proposed, evidence: Evidence): Fo
   const isDisguised = markers.length > 0 || isWide || (scan.format === "excel" && !isDeclared);
   // Without another sign of a number, `+49` and `12E3` are codes.
   if (!isSpelled && !(isDisguised && (isInferable || isDeclared))) return column;
-  const narrow = isWide ? `translate(${column.sql}, '${wideChars}', '${narrowed(wideChars)}')` : column.sql;
+  const given = textOf(column, type);
+  const narrow = isWide ? `translate(${given}, '${wideChars}', '${narrowed(wideChars)}')` : given;
   const sql = texts.some((text) => text !== text.trim()) ? `trim(${narrow}, ${sqlText(whiteSpace)})` : narrow;
   const nulls = [...markers, ...nullValuesOf(scan)].filter((text) => text !== "").map(sqlText);
   return {
@@ -149,7 +150,7 @@ function settle(column: FoundColumn, proposal: Proposed, evidence: Evidence): Fo
     settled: { format, isGuessed: !isDeclared && isInferable && symbols.length === 0, isLenient: true },
     hasNoNull: false,
     sample: column.sample,
-    keepsNan: column.keepsNan,
+    keepsNan: column.keepsNan === true,
   };
 }
 

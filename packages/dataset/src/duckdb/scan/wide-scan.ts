@@ -18,7 +18,7 @@ export interface SpelledColumn {
   readonly name: string;
   readonly sql: string;
   readonly type: DataType;
-  readonly keepsNan: boolean | undefined;
+  readonly keepsNan: boolean;
   /**
    * True if inference has seen that all values fit. Unless the file changes meanwhile, it does not matter when they are
    * checked.

@@ -1,7 +1,7 @@
 import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { booleanType, isNested, stringType, type Field, type Schema } from "../../plan/types/data-type.ts";
-import type { ScanNode } from "../../plan/nodes/plan-node.ts";
+import { followsSpark, type ScanNode } from "../../plan/nodes/plan-node.ts";
 import { settingsOf } from "../../plan/nodes/read-settings.ts";
 import { call, failure, literal, sourceColumn, text, type ExpressionInit } from "../expression-message.ts";
 import { when } from "../function-calls.ts";
@@ -14,7 +14,12 @@ import { keptRows, textColumn, type TextColumn } from "./text-columns.ts";
 const absent = "\u0001tutti-null\u0001";
 
 /** Lets Spark split the records into strings, which are then converted as in process. */
-export function csvReading(scan: ScanNode, schema: Schema, form: CsvForm = { options: {} }): Reading {
+export function csvReading(
+  scan: ScanNode,
+  schema: Schema,
+  { form = { options: {} }, keepsNan = false }: { readonly form?: CsvForm; readonly keepsNan?: boolean } = {},
+): Reading {
+  const isNanMissing = !keepsNan && !followsSpark(scan);
   const { mode } = settingsOf(scan);
   const { nullValue = absent } = scan.options;
   // Only Spark's own parser fills `_corrupt_record`, and it names the types that CSV cannot hold.
@@ -42,7 +47,7 @@ export function csvReading(scan: ScanNode, schema: Schema, form: CsvForm = { opt
     const source = sourceOf(field);
     const isLenient = partitions === undefined || isPartition(field);
     if (source !== undefined)
-      columns.set(field.name, textColumn(scan, field, { source: sourceColumn(source), isLenient }));
+      columns.set(field.name, textColumn(scan, field, { source: sourceColumn(source), isLenient, isNanMissing }));
   }
   if (isUneven && mode !== "permissive")
     warnOnce(

@@ -1,6 +1,7 @@
 // The spellings of `plan/functions/codecs/text-codec.ts`, in Spark's expressions.
 import { patternFor } from "../../plan/functions/codecs/text-codec.ts";
 import type { TextFormat } from "../../plan/functions/codecs/text-format.ts";
+import { nanWord } from "../../plan/functions/codecs/value-words.ts";
 import { binaryType, timestampNtzType, type DataType } from "../../plan/types/data-type.ts";
 import { call, cast, integer, lambda, text, type ExpressionInit } from "../expression-message.ts";
 import { when } from "../function-calls.ts";
@@ -9,16 +10,23 @@ export interface TextRule {
   readonly format: TextFormat;
   /** True if a pattern does not exclude ISO 8601, which the names of directories have. */
   readonly isLenient: boolean;
+  /** True if `nan` is a word for NULL, and so no number. A cast takes it for NaN. */
+  readonly isNanMissing?: boolean | undefined;
 }
 
 /** `1,250.00`, or `1,25,000` as in India. Spark's own parser drops every comma, and so reads `12,50` as 1250. */
 const groupedNumber = String.raw`^\s*[-+]?[1-9]\d{0,2}(,\d{2,3})*,\d{3}(\.\d*)?\s*$`;
 
 /** Returns the value of a string. NULL: it has none. */
-export function decodedText(value: ExpressionInit, type: DataType, { format, isLenient }: TextRule): ExpressionInit {
+export function decodedText(value: ExpressionInit, type: DataType, rule: TextRule): ExpressionInit {
+  const { format, isLenient } = rule;
   if (type.kind === "string") return value;
   if (type.kind === "binary") return decodedBytes(value);
   const plain = cast(value, type, true);
+  if (rule.isNanMissing === true && (type.kind === "double" || type.kind === "float")) {
+    const hasNoWord = call("not", call("contains", call("lower", value), text("nan")));
+    return when(call("or", hasNoWord, call("contains", value, text(nanWord))), plain);
+  }
   if (type.kind === "decimal") {
     const digits = cast(call("replace", value, text(",")), type, true);
     // A cast that fails is slow, so a string with commas does not try it.

@@ -54,6 +54,28 @@ test.each([
     expect((await frame.collect()).map(({ v }) => v)).toEqual([1.5, Number.NaN, Number.NaN, 2.5]);
 });
 
+test.each([1, 40])("a part file and another file each keep their meaning of nan in %i columns", async (width) => {
+  const names = Array.from({ length: width }, (_, index) => (index === 0 ? "v" : `v${index}`));
+  const textOf = (values: readonly string[]): string =>
+    [["k", ...names], ...values.map((text) => ["a".repeat(60), ...names.map(() => text)])].join("\n");
+  const declared = tutti.read.schema(struct(Object.fromEntries(names.map((name) => [name, t.double.nullable()]))));
+  const scansOf = async (name: string, other: readonly string[]): Promise<DataFrame[]> => {
+    const folder = path.join(directory, `mixed-${name}-${width}`);
+    await mkdir(folder);
+    await writeFile(path.join(folder, "part-00000.csv"), textOf(["1.5", "nan", "-nan"]));
+    await writeFile(path.join(folder, "upload.csv"), textOf(other));
+    return [tutti.read.csv(folder), declared.csv(folder)];
+  };
+  const allOf = async (frame: DataFrame): Promise<unknown[]> => (await frame.collect()).map(({ v }) => v);
+  for (const frame of await scansOf("clean", ["2.5"]))
+    expect(await allOf(frame)).toEqual([1.5, Number.NaN, Number.NaN, 2.5]);
+  const [inferred, typed] = (await scansOf("early", ["2.5", "nan"])) as [DataFrame, DataFrame];
+  expect(await allOf(inferred)).toEqual([1.5, Number.NaN, Number.NaN, 2.5, null]);
+  // A declared schema samples only the first file.
+  const late = width === 1 ? await scansOf("late", [...Array<string>(9000).fill("2.5"), "nan"]) : [];
+  for (const frame of [typed, ...late]) await expect(valuesOf(frame)).rejects.toThrow(/upload\.csv.*nullValue: "nan"/s);
+});
+
 test("1e3 is a number among fractions, in any order, and a code among integers", async () => {
   expect(await valuesOf(csv(`k,v\na,1e3\n${"b,7\n".repeat(20)}c,0.5\n`))).toEqual([
     1000,

@@ -36,7 +36,7 @@ import {
   type ScanFile,
   type ScanTools,
 } from "../scan-format.ts";
-import { keepsNan } from "../text-reading.ts";
+import { keepsNan, withNanFlag } from "../text-reading.ts";
 import { declaredRules, wideningRules } from "../stored-rules.ts";
 import { hasLegacyForm, indexOfStored, plainNode, type StoredNode } from "../stored-tree.ts";
 import { unionOfRuns } from "../union-all.ts";
@@ -86,17 +86,11 @@ export async function findDecoded(scan: ScanNode, found: readonly ScanFile[], to
       { options },
     )})`;
   };
+  const relationOf = (some: readonly DecodedFile[]): string =>
+    unionOfRuns(some, ({ schema, legacyZone, nanoColumns }) => JSON.stringify([schema, legacyZone, nanoColumns]), read);
+  const flagged = withNanFlag(scan, isText ? files : [], relationOf);
   return {
-    ...formatOfFiles(
-      files,
-      (some) =>
-        unionOfRuns(
-          some,
-          ({ schema, legacyZone, nanoColumns }) => JSON.stringify([schema, legacyZone, nanoColumns]),
-          read,
-        ),
-      ({ lines }, { number }) => Promise.resolve(lines?.[number - 1]),
-    ),
+    ...formatOfFiles(files, flagged.relationOf, ({ lines }, { number }) => Promise.resolve(lines?.[number - 1])),
     partitions,
     strings: files.flatMap(({ strings = [] }) => strings),
     layout: mainLayout(files.map(({ layout }) => layout)),
@@ -109,7 +103,7 @@ export async function findDecoded(scan: ScanNode, found: readonly ScanFile[], to
         isPartial: (named.get(name.toLowerCase())?.length ?? 0) < files.length,
         ...(isText && {
           format: plainFormat,
-          keepsNan: files.some((file) => keepsNan(scan, file)),
+          keepsNan: flagged.keepsNan,
           sample: () =>
             files.flatMap((file) => {
               const texts = file.samples?.[indexOfStored(file.schema, name)] ?? [];
