@@ -58,6 +58,15 @@ test.each<[string, unknown[]]>([
   ["select array_max(collect_list(struct(n, at))).n from :events", [5]],
   ["select collect_list(at)[0] from (select at from :events where n < 2 order by at)", [ids[0]]],
   ["select n from :events where n < 2 order by lower(at)", [1, 0]],
+  ["select greatest(at, lower(last)), least(at, last) from :events, :saved where n = 0", [ids[1], ids[0]]],
+  ["select sort_array(collect_list(at)), sort_array(collect_list(at), false) from :events", [ids, ids.toReversed()]],
+  ["select array_max(collect_list(struct(at, n))).n, array_min(collect_list(struct(1, at, n))).n from :events", [4, 5]],
+  ["select array_sort(array(null, max(at), min(at))) from :events", [[ids[0], ids[4], null]]],
+  ["select s.n from (select struct(1 as k, at, n) s from :events) order by s", [5, 0, 1, 2, 3, 4]],
+  ["select max(s).n from (select struct(1 as k, at, n) s from :events)", [4]],
+  ["select max(v) from (select at as a, at as b from :events) unpivot (v for name in (a, b))", [ids[4]]],
+  [`select size(filter(collect_list(at), x -> x > '${ids[1]}')) from :events`, [3]],
+  ["select n from (select n, at, 'Ada' as b from :events) unpivot (v for name in (at, b)) where v = 'ada'", []],
 ])("a timeuuid compares by its time, in any case: %s", async (text, values) => {
   expect((await valuesOf(text)).map((one) => (typeof one === "bigint" ? Number(one) : one))).toEqual(values);
 });
@@ -65,11 +74,29 @@ test.each<[string, unknown[]]>([
 test.each([
   ["select n from :events where at > '2024-01-01'", "must be a timeuuid"],
   ["select n from :events, :saved where at > left(last, 8)", "must be a timeuuid"],
-  ["select greatest(at, last) from :events, :saved", "as strings"],
-  ["select sort_array(collect_list(at)) from :events", "as strings"],
-  ["select array_max(collect_list(struct(at, n))) from :events", "as strings"],
+  ["select max(v) from (select at, 'Ada' as b from :events) unpivot (v for name in (at, b))", "must be a timeuuid"],
 ])("a query fails if it cannot follow that order: %s", async (text, message) => {
   await expect(valuesOf(text)).rejects.toThrow(message);
+});
+
+test.each([
+  "struct(n, at).at",
+  "array(struct(n, at)).at[0]",
+  "element_at(array_distinct(slice(array(at, at), 1, 1)), -1)",
+  "flatten(array(array_repeat(at, 2)))[1]",
+  "map('k', at)['k']",
+  "map_keys(map(at, 1))[0]",
+  "map_entries(map_from_arrays(array(1), array(at)))[0].value",
+  "arrays_zip(array(n), array(at))[0]",
+  "transform(array(struct(n, at)), s -> s.at)[0]",
+  "zip_with(array(n), array(at), (a, b) -> b)[0]",
+  "map_values(transform_values(map(1, at), (k, v) -> array(v)))[0]",
+  "aggregate(array(at), string(null), (a, b) -> b)",
+  "cast(struct(n, at) as struct<a: bigint, b: string>).b",
+  "explode(array(at))",
+])("a timeuuid keeps its order in and after %s", async (value) => {
+  const rows = `select n, ${value.replace("array(n)", "array(1)")} as v from :events where n < 5`;
+  expect(await valuesOf(`select n from (${rows}) order by v`)).toEqual([0, 1, 2, 3, 4]);
 });
 
 test("the engine's SQL may test UUIDs for equality, but not order them", async () => {

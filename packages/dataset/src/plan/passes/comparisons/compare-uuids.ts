@@ -1,11 +1,12 @@
 import { DatasetError } from "../../../base/dataset-error.ts";
 import { callWith, resolveTerm } from "../../functions/calls/resolve-call.ts";
-import { call, constant, when } from "../../functions/term.ts";
+import { call, constant, mapElements, structOf, when } from "../../functions/term.ts";
 import { columnsOf, projected } from "../../lower/nodes.ts";
 import type { Resolved, ResolvedCall, ResolvedSortKey, TextPlan } from "../../nodes/resolved-plan.ts";
-import { converted, hasMark, withOperands, type ComparisonRule } from "./comparison-rule.ts";
-import { isMarked, patternOf, type MarkScope } from "./marked-columns.ts";
-import { cannotOrder, uuidKey } from "./uuid-key.ts";
+import { comparedMark, converted, withOperands, type ComparisonRule } from "./comparison-rule.ts";
+import { patternOf } from "./marked-columns.ts";
+import { isMarked, markOf, merged, type Mark, type MarkScope } from "./marked-values.ts";
+import { uuidKey } from "./uuid-key.ts";
 
 /** Makes equalities with columns of UUIDs ignore case, and orders them by their keys. Groups need no change. */
 export const uuidRule: ComparisonRule = {
@@ -13,9 +14,12 @@ export const uuidRule: ComparisonRule = {
     if (one.kind === "call") return changeCall(one, scope);
     if (one.kind === "window" && hasMarkedKey(one.orderBy, scope))
       return { ...one, orderBy: sortKeysOf(one.orderBy, scope) };
-    if (one.kind === "inSubquery" && (isMarked(one.input, scope) || scope.ofSubquery(one.plan)[0] === true))
-      return { ...one, input: lowered(one.input), plan: projected(one.plan, columnsOf(one.plan.schema).map(lowered)) };
-    return one;
+    if (one.kind !== "inSubquery") return one;
+    const marks = [markOf(one.input, scope), scope.ofSubquery(one.plan)[0] ?? false];
+    const mark = merged(marks, scope);
+    if (mark === false) return one;
+    const lower = (value: Resolved): Resolved => converted(value, mark, loweringFor(marks));
+    return { ...one, input: lower(one.input), plan: projected(one.plan, columnsOf(one.plan.schema).map(lower)) };
   },
   changeNode: (node, { scope }) =>
     node.kind === "sort" && hasMarkedKey(node.keys, scope) ? { ...node, keys: sortKeysOf(node.keys, scope) } : node,
@@ -26,31 +30,58 @@ function changeCall(one: ResolvedCall, scope: MarkScope): Resolved {
   const { name, args } = one;
   const [first, second] = args;
   if (first === undefined) return one;
-  if (/^(?:eq|ne|equal_null|in)$/.test(name)) return withOperands(one, scope, lowered);
+  if (/^(?:eq|ne|equal_null|in)$/.test(name))
+    return withOperands(one, scope, loweringFor(args.map((arg) => markOf(arg, scope))));
   if (/^[gl][te]$/.test(name)) return withOperands(one, scope, (value) => uuidKey(value, scope.comparison));
-  if (/^m(?:in|ax)$/.test(name) && hasMark(first, scope))
+  if (/^m(?:in|ax)$/.test(name) && isMarked(first, scope))
     return { ...one, name: `${name}_by`, args: [first, keyOf(first, scope)], isDistinct: false };
-  if (/^m(?:in|ax)_by$/.test(name) && second !== undefined && hasMark(second, scope))
+  if (/^m(?:in|ax)_by$/.test(name) && second !== undefined && isMarked(second, scope))
     return { ...one, args: [first, keyOf(second, scope)] };
   if (name === "nullif" && args.some((arg) => isMarked(arg, scope)))
-    return resolveTerm(when(call("eq", ...args.map(lowered)), constant(null, one.type), first));
-  const isOrdering = /^(?:greatest|least|sort_array|array_(?:sort|min|max))$/.test(name) && second?.kind !== "lambda";
-  if (isOrdering && args.some((arg) => hasMark(arg, scope))) throw cannotOrder(name, scope.comparison);
-  return one;
+    return resolveTerm(when(changeCall(callWith("eq", args) as ResolvedCall, scope), constant(null, one.type), first));
+  if (/^(?:greatest|least)$/.test(name) && isMarked(one, scope)) {
+    const extreme = callWith(name === "least" ? "array_min" : "array_max", [call("array", ...args)]);
+    return { ...inKeyOrder(extreme as ResolvedCall, scope), nullable: one.nullable };
+  }
+  const ordersList = /^(?:sort_array|array_(?:sort|min|max))$/.test(name) && second?.kind !== "lambda";
+  return ordersList && isMarked(first, scope) ? inKeyOrder(one, scope) : one;
 }
 
-function lowered(value: Resolved): Resolved {
-  if (value.type.kind !== "string") return value;
-  if (value.kind !== "literal") return callWith("lower", [value]);
-  return typeof value.value === "string" ? { ...value, value: value.value.toLowerCase() } : value;
+/** Applies a function that orders a list to pairs of a key and an element, and takes the elements from its result. */
+function inKeyOrder({ name, args, type }: ResolvedCall, scope: MarkScope): Resolved {
+  const [list, ...others] = args as readonly [Resolved, ...Resolved[]];
+  const pairs = mapElements(list, "tutti_element", (element) => {
+    const key = keyOf(element, scope, markOf(list, scope));
+    const pair = structOf([
+      ["key", key],
+      ["value", element],
+    ]);
+    return when(call("isnotnull", element), pair);
+  });
+  return { ...callWith("get_field", [call(name, pairs, ...others), "value"]), type };
 }
 
-function keyOf(value: Resolved, scope: MarkScope): Resolved {
-  return converted(value, [value], { scope, convert: (field) => uuidKey(field, scope.comparison) });
+/** Returns the conversion for an equality. Strings of other columns keep their case, unless they look like UUIDs. */
+function loweringFor(marks: readonly Mark[]): (value: Resolved) => Resolved {
+  const isPartial = (mark: Mark): boolean => (typeof mark === "object" ? mark.some(isPartial) : mark === "partly");
+  const hasOthers = marks.some(isPartial);
+  const form = "^[0-9a-fA-F]{8}(?:-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}$";
+  return (value) => {
+    if (value.kind === "literal") {
+      const text = value.value;
+      return typeof text === "string" && new RegExp(form).test(text) ? { ...value, value: text.toLowerCase() } : value;
+    }
+    const lowered = callWith("lower", [value]);
+    return hasOthers ? resolveTerm(when(call("rlike", value, form), lowered, value)) : lowered;
+  };
+}
+
+function keyOf(value: Resolved, scope: MarkScope, mark: Mark = comparedMark([value], scope)): Resolved {
+  return converted(value, mark, (field) => uuidKey(field, scope.comparison));
 }
 
 function hasMarkedKey(keys: readonly ResolvedSortKey[], scope: MarkScope): boolean {
-  return keys.some(({ input }) => hasMark(input, scope));
+  return keys.some(({ input }) => isMarked(input, scope));
 }
 
 function sortKeysOf(keys: readonly ResolvedSortKey[], scope: MarkScope): readonly ResolvedSortKey[] {

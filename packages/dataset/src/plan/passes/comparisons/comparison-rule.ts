@@ -1,5 +1,8 @@
+import { resolveTerm } from "../../functions/calls/resolve-call.ts";
+import { call, mapElements, structOf, when } from "../../functions/term.ts";
 import type { Resolved, ResolvedCall, ResolvedPlan, TextPlan } from "../../nodes/resolved-plan.ts";
-import { isMarked, type Marks, type MarkScope } from "./marked-columns.ts";
+import { fieldOf } from "../../nodes/scope.ts";
+import { markOf, merged, ofParts, partOf, type Mark, type Marks, type MarkScope } from "./marked-values.ts";
 
 /** The changes that make a plan follow one kind of comparison. Each returns its argument if it changes nothing. */
 export interface ComparisonRule {
@@ -17,30 +20,45 @@ export interface ComparisonRule {
 /** Returns the string that is compared in place of another one. */
 type Convert = (value: Resolved) => Resolved;
 
-/** Converts the operands of a comparison if one of them is marked. Rows are compared field by field. */
+/** Converts the operands of a comparison in the parts that are marked in one of them. */
 export function withOperands(one: ResolvedCall, scope: MarkScope, convert: Convert): Resolved {
-  if (!one.args.some((arg) => hasMark(arg, scope))) return one;
-  return { ...one, args: one.args.map((arg) => converted(arg, one.args, { scope, convert })) };
+  const mark = comparedMark(one.args, scope);
+  return mark === false ? one : { ...one, args: one.args.map((arg) => converted(arg, mark, convert)) };
 }
 
-/** True for a marked value, and for a row that is built of one. */
-export function hasMark(value: Resolved, scope: MarkScope): boolean {
-  const row = withoutCast(value);
-  return isRow(row) ? row.args.some((field) => hasMark(field, scope)) : isMarked(value, scope);
+/** Returns the parts that are marked in any of the values that are compared. Rows are compared field by field. */
+export function comparedMark(values: readonly Resolved[], scope: MarkScope): Mark {
+  const marks = values.map((value) => {
+    const row = withoutCast(value);
+    if (!isRow(row)) return markOf(value, scope);
+    return ofParts(row.args.filter((_, index) => index % 2 === 1).map((field) => comparedMark([field], scope)));
+  });
+  return merged(marks, scope);
 }
 
-/** Converts a value, or the fields of a row, if they are marked in any of the values with which it is compared. */
-export function converted(
-  value: Resolved,
-  all: readonly Resolved[],
-  tools: { readonly scope: MarkScope; readonly convert: Convert },
-): Resolved {
-  if (!isRow(withoutCast(value))) return all.some((one) => isMarked(one, tools.scope)) ? tools.convert(value) : value;
-  if (value.kind === "cast") return { ...value, input: converted(value.input, all, tools) };
-  if (!isRow(value)) return value;
-  const rows = all.map(withoutCast).filter(isRow);
-  const fieldsAt = (index: number): readonly Resolved[] => rows.flatMap(({ args }) => args[index] ?? []);
-  return { ...value, args: value.args.map((field, index) => converted(field, fieldsAt(index), tools)) };
+/** Converts the marked strings of a value. */
+export function converted(value: Resolved, mark: Mark, convert: Convert): Resolved {
+  if (mark === false) return value;
+  if (value.kind === "cast" && isRow(withoutCast(value)))
+    return { ...value, input: converted(value.input, mark, convert) };
+  if (isRow(value)) {
+    const args = value.args.map((arg, at) => (at % 2 === 0 ? arg : converted(arg, partOf(mark, at >> 1), convert)));
+    return { ...value, args };
+  }
+  const { type } = value;
+  if (type.kind === "array")
+    return resolveTerm(mapElements(value, variableBeside(value), (element) => converted(element, mark, convert)));
+  if (type.kind !== "struct") return type.kind === "string" && typeof mark !== "object" ? convert(value) : value;
+  const fields = type.fields.map(
+    ({ name }, index) => [name, converted(fieldOf(value, name), partOf(mark, index), convert)] as const,
+  );
+  return resolveTerm(when(call("isnotnull", value), structOf(fields)));
+}
+
+/** Returns a name that differs from the variable that a value is, or is a field of. */
+function variableBeside(value: Resolved): string {
+  if (value.kind === "call" && value.name === "get_field") return variableBeside(value.args[0] as Resolved);
+  return value.kind === "lambdaVariable" ? `${value.name}_part` : "tutti_part";
 }
 
 function withoutCast(value: Resolved): Resolved {
@@ -48,5 +66,5 @@ function withoutCast(value: Resolved): Resolved {
 }
 
 function isRow(value: Resolved): value is ResolvedCall {
-  return value.kind === "call" && (value.name === "struct" || value.name === "named_struct");
+  return value.kind === "call" && value.name === "named_struct";
 }

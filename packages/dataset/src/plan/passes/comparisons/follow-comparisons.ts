@@ -1,13 +1,14 @@
 import { isCorrelated } from "../../nodes/correlation.ts";
 import { hasTrait } from "../../traits/plan-traits.ts";
 import type { Resolved, ResolvedPlan } from "../../nodes/resolved-plan.ts";
-import { mapExpression, someExpression } from "../../nodes/walk-expression.ts";
+import { mapExpression, someExpression, walkExpression } from "../../nodes/walk-expression.ts";
 import { expressionsOf, foldPlan, inputsOf, mapNode } from "../../nodes/walk-plan.ts";
 import { stringComparisons, type StringComparison } from "../../types/data-type.ts";
 import { uuidRule } from "./compare-uuids.ts";
 import type { ComparisonRule } from "./comparison-rule.ts";
 import { paddingRule } from "./ignore-padding.ts";
-import { markedNamesIn, marksOf, type Marks } from "./marked-columns.ts";
+import { markedColumnsIn, marksOf } from "./marked-columns.ts";
+import { markVariables, type Marks, type MarkScope } from "./marked-values.ts";
 
 interface Rewritten {
   readonly plan: ResolvedPlan;
@@ -62,16 +63,23 @@ function rewrite(plan: ResolvedPlan, place: Place): Rewritten {
 function rewriteNode(node: ResolvedPlan, inputs: readonly Rewritten[], { comparison, outer }: Place): Rewritten {
   const { rule } = followers[comparison];
   const ofInputs = inputs.map(({ marks }) => marks);
-  const levels = [ofInputs.flat(), ...outer];
+  const levels = [ofInputs.flat(1), ...outer];
   const subqueries = new Map<ResolvedPlan, Rewritten>();
   const subqueryOf = (plan: ResolvedPlan): Rewritten => {
     const made = subqueries.get(plan) ?? rewrite(plan, { comparison, outer: levels });
     subqueries.set(plan, made).set(made.plan, made);
     return made;
   };
-  const scope = { comparison, levels, ofSubquery: (plan: ResolvedPlan) => subqueryOf(plan).marks };
+  const scope: MarkScope = { comparison, levels, ofSubquery: (plan) => subqueryOf(plan).marks, variables: new Map() };
+  if (comparison !== "padded")
+    for (const expression of expressionsOf(node))
+      walkExpression(expression, (one) => one.kind === "call" && markVariables(one, scope));
   const marks = marksOf(node, ofInputs, scope);
-  if (node.kind === "sql") rule.checkText(node, markedNamesIn(node, ofInputs));
+  if (node.kind === "sql")
+    rule.checkText(
+      node,
+      markedColumnsIn(node, ofInputs).map(({ name }) => name),
+    );
   if (node.kind === "kept") {
     // A cached query is planned when it is computed. A recursion is a part of its reader.
     const input = node.recursion === undefined ? node.input : (inputs[0] as Rewritten).plan;

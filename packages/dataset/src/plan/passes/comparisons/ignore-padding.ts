@@ -6,7 +6,8 @@ import { columnsOf, projected } from "../../lower/nodes.ts";
 import { mapExpression } from "../../nodes/walk-expression.ts";
 import { isUnionAll } from "../../nodes/walk-plan.ts";
 import { withOperands, type ComparisonRule } from "./comparison-rule.ts";
-import { isMarked, patternOf, type Marks, type MarkScope } from "./marked-columns.ts";
+import { patternOf } from "./marked-columns.ts";
+import { isMarked, type Marks, type MarkScope } from "./marked-values.ts";
 import { combineByTrimmed, distinctByTrimmed, groupByTrimmed, trimmed } from "./trimmed-keys.ts";
 
 /** Makes the comparisons with `char(n)` columns ignore trailing spaces on both sides. */
@@ -19,7 +20,7 @@ export const paddingRule: ComparisonRule = {
 
 /** Applies {@link paddingRule} to an expression on one row. */
 export function ignorePaddingIn(expression: Resolved, padding: Marks): Resolved {
-  const scope: MarkScope = { comparison: "padded", levels: [padding], ofSubquery: () => [] };
+  const scope: MarkScope = { comparison: "padded", levels: [padding], ofSubquery: () => [], variables: new Map() };
   return mapExpression(expression, (one) => compareTrimmed(one, scope));
 }
 

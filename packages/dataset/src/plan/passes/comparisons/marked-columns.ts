@@ -1,48 +1,7 @@
 // Follows the columns for which a source has named one comparison through a plan.
-import { isNested, type StringComparison } from "../../types/data-type.ts";
-import type { Resolved, ResolvedPlan, TextPlan } from "../../nodes/resolved-plan.ts";
-import { childrenOf } from "../../nodes/walk-expression.ts";
-
-/** For each column of a plan, true if its values come from such a column. Missing items are false. */
-export type Marks = readonly boolean[];
-
-/** The facts that decide if an expression is marked. */
-export interface MarkScope {
-  readonly comparison: StringComparison;
-  /** The marks of the input, and then those of each enclosing query. */
-  readonly levels: readonly Marks[];
-  readonly ofSubquery: (plan: ResolvedPlan) => Marks;
-}
-
-/** Functions that return one of their arguments. */
-const choosing =
-  /^(?:coalesce|nullif|greatest|least|min|max|any_value|first|last|lag|lead|nth_value)(?:_ignore_nulls)?$/;
-
-/**
- * True if an expression returns values of a marked column as they are. Computed strings are ordinary ones. A list of
- * UUIDs is marked too, and so is a struct that starts with one, because they decide its order.
- */
-export function isMarked(value: Resolved, scope: MarkScope): boolean {
-  if (value.type.kind !== "string" && (scope.comparison === "padded" || !isNested(value.type))) return false;
-  const test = (part: Resolved): boolean => isMarked(part, scope);
-  switch (value.kind) {
-    case "column":
-      return scope.levels[value.level]?.[value.index] === true;
-    case "call":
-      if (/^(?:(?:min|max)_by|struct|array|collect_list|collect_set)$/.test(value.name))
-        return value.args.slice(0, 1).some(test);
-      if (value.name === "named_struct") return value.args.slice(1, 2).some(test);
-      return choosing.test(value.name) && value.args.some(test);
-    case "window":
-      return test(value.input);
-    case "case":
-      return childrenOf(value).some(test);
-    case "subquery":
-      return scope.ofSubquery(value.plan)[0] === true;
-    default:
-      return false;
-  }
-}
+import type { ResolvedPlan, TextPlan } from "../../nodes/resolved-plan.ts";
+import { isNested } from "../../types/data-type.ts";
+import { markOf, merged, partOf, type Mark, type Marks, type MarkScope } from "./marked-values.ts";
 
 /** Returns the marks of a node. `inputs`: those of its inputs, or of the query of a kept result. */
 export function marksOf(node: ResolvedPlan, inputs: readonly Marks[], scope: MarkScope): Marks {
@@ -54,26 +13,40 @@ export function marksOf(node: ResolvedPlan, inputs: readonly Marks[], scope: Mar
       return node.schema.map(({ name, type }) => type.kind === "string" && comparisons?.get(name) === scope.comparison);
     }
     case "project":
-      return node.columns.map((one) => isMarked(one, scope));
+      return node.columns.map((one) => markOf(one, scope));
     case "aggregate":
-      return [...node.keys, ...node.aggregates].map((one) => isMarked(one, scope));
+      return [...node.keys, ...node.aggregates].map((one) => markOf(one, scope));
     case "setOperation":
-      return node.schema.map((_, index) => first[index] === true || second[index] === true);
+      return node.schema.map((_, index) => merged([first[index] ?? false, second[index] ?? false], scope));
+    case "generate": {
+      const mark = markOf(node.generator, scope);
+      const generated = node.generator.type.kind === "map" ? [partOf(mark, 0), partOf(mark, 1)] : [mark];
+      const kept = node.schema.slice(0, -generated.length).map((_, index) => first[index] ?? false);
+      return [...kept, ...generated];
+    }
     case "sql": {
-      const names = markedNamesIn(node, inputs).flatMap((name) => [name, ...aliasesOf(name, node)]);
-      return node.schema.map(({ name, type }) => type.kind === "string" && names.includes(name));
+      const named = markedColumnsIn(node, inputs).flatMap(({ name, mark }) =>
+        [name, ...aliasesOf(name, node)].map((one) => [one, mark] as const),
+      );
+      const marks = new Map(named);
+      return node.schema.map(
+        ({ name, type }) => (type.kind === "string" || isNested(type)) && (marks.get(name) ?? false),
+      );
     }
     default:
-      return node.schema.map((_, index) => scope.levels[0]?.[index] === true);
+      return node.schema.map((_, index) => scope.levels[0]?.[index] ?? false);
   }
 }
 
-/** Returns the names of the marked columns that an SQL text of the engine can read. */
-export function markedNamesIn({ holes, views }: TextPlan, inputs: readonly Marks[]): readonly string[] {
+/** Returns the marked columns that an SQL text of the engine can read. */
+export function markedColumnsIn(
+  { holes, views }: TextPlan,
+  inputs: readonly Marks[],
+): readonly { readonly name: string; readonly mark: Mark }[] {
   const frames = [...holes, ...views].flatMap((one) => ("plan" in one ? [one.plan] : []));
-  return frames.flatMap(({ schema }, input) =>
-    schema.filter((_, index) => inputs[input]?.[index]).map(({ name }) => name),
-  );
+  return frames
+    .flatMap(({ schema }, input) => schema.map(({ name }, index) => ({ name, mark: inputs[input]?.[index] ?? false })))
+    .filter(({ mark }) => mark !== false);
 }
 
 /** Returns the names that a select list of the engine gives to a plain column. */

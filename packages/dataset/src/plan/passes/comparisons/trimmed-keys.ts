@@ -7,7 +7,7 @@ import { call, when } from "../../functions/term.ts";
 import type { PlanOf, Resolved, ResolvedPlan } from "../../nodes/resolved-plan.ts";
 import { columnsOf, grouped, narrowed, projected } from "../../lower/nodes.ts";
 import { mapChildren } from "../../nodes/walk-expression.ts";
-import type { Marks } from "./marked-columns.ts";
+import type { Marks } from "./marked-values.ts";
 import { readsSeveralRows } from "../../traits/aggregates.ts";
 
 /** Returns a string without its trailing spaces. */

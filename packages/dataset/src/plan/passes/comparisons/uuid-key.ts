@@ -8,8 +8,6 @@ import type { StringComparison } from "../../types/data-type.ts";
 
 /** Returns the key of a UUID. The query fails for another string, which has no place in the order. */
 export function uuidKey(value: Resolved, comparison: StringComparison): Resolved {
-  if (value.type.kind === "null") return value;
-  if (value.type.kind !== "string") throw cannotOrder("the order of a nested value", comparison);
   const isOfTime = comparison === "timeuuid";
   const form = `^[0-9a-f]{8}-[0-9a-f]{4}-${isOfTime ? "1" : "[0-9a-f]"}[0-9a-f]{3}-[0-9a-f]{4}-[0-9a-f]{12}$`;
   const rule = `a value that is ordered with a ${comparison} column must be a ${comparison}; to order strings, use lower(column). Got `;
@@ -26,14 +24,6 @@ export function uuidKey(value: Resolved, comparison: StringComparison): Resolved
   if (value.kind === "column" || value.kind === "literal") return resolveTerm(keyOf(lowered));
   // The key uses its value many times, and that may be a subquery.
   return resolveTerm(call("get", mapElements(call("array", lowered), "tutti_uuid", keyOf), 0));
-}
-
-export function cannotOrder(what: string, comparison: StringComparison): DatasetError {
-  const remedy = "compare or sort the column itself, or order the strings with lower(column)";
-  return new DatasetError(
-    "invalid-plan",
-    `${what} would take the values of a ${comparison} column as strings; ${remedy}`,
-  );
 }
 
 /** Returns the digits of the time, from the highest. The version is the first of them. */
