@@ -34,7 +34,8 @@ export function mayEndWithSummary(column: Texts, ownDecimal: string): boolean {
   // Each number is off by at most half a unit of its last digit.
   const errors = texts.map((text = "") => 10 ** -(text.split(decimal)[1]?.match(/^\d*/)?.[0].length ?? 0) / 2);
   const ownError = errors.pop() ?? 0;
-  const [sum = 0, sumError = 0] = [parts, errors].map((all) => all.reduce((a, b) => a + b));
+  const sum = parts.reduce((a, b) => a + b);
+  const sumError = errors.reduce((a, b) => a + b);
   const isNear = (divisor: number): boolean => Math.abs(sum / divisor - last) <= sumError / divisor + ownError;
   return isNear(1) || isNear(parts.length);
 }

@@ -116,3 +116,13 @@ describe("a loop", () => {
     },
   );
 });
+
+it("a chain of operators that is deeper than the engine allows fails with the remedy", async () => {
+  let frame = tutti.rangeFrame(9);
+  for (let round = 0; round < 300; round += 1) frame = frame.distinct().limit(5);
+  await expect(frame.collect()).rejects.toMatchObject({
+    code: "invalid-plan",
+    message: expect.stringContaining("call cache()") as string,
+    cause: { message: expect.stringContaining("Maximum tree depth") as string },
+  });
+});
