@@ -32,7 +32,22 @@ export function jsonTextWith(value: unknown, special: (number: number) => string
  * a string.
  */
 export function jsonValue(value: unknown): unknown {
-  return JSON.parse(encode(value, { special: asNull, quotesLongs: true }));
+  if (typeof value === "string" || typeof value === "boolean") return value;
+  if (typeof value === "number") return Number.isFinite(value) ? value : null;
+  if (typeof value === "bigint") return Number.isSafeInteger(Number(value)) ? Number(value) : String(value);
+  if (value === null || value === undefined) return null;
+  if (Array.isArray(value)) return value.map(jsonValue);
+  if (value instanceof Uint8Array) return Buffer.from(value).toString("base64");
+  if (value instanceof Map)
+    return Object.fromEntries(Array.from(value, ([key, one]) => [keyText(key), jsonValue(one)]));
+  if (hasJsonForm(value)) return scalarKindOf(value) === undefined ? JSON.parse(JSON.stringify(value)) : value.toJSON();
+  const object: Record<string, unknown> = { ...value };
+  for (const name of Object.keys(object)) if (typeof object[name] !== "string") object[name] = jsonValue(object[name]);
+  return object;
+}
+
+function hasJsonForm(value: object): value is { readonly toJSON: () => unknown } {
+  return typeof (value as { readonly toJSON?: unknown }).toJSON === "function";
 }
 
 function encode(value: unknown, style: JsonStyle): string {
@@ -42,7 +57,7 @@ function encode(value: unknown, style: JsonStyle): string {
   if (Array.isArray(value)) return `[${value.map((one) => encode(one, style)).join(",")}]`;
   if (value instanceof Map)
     return encode(Object.fromEntries(Array.from(value, ([key, one]) => [keyText(key), one as unknown])), style);
-  if (typeof (value as { readonly toJSON?: unknown }).toJSON === "function") return JSON.stringify(value);
+  if (hasJsonForm(value)) return JSON.stringify(value);
   return `{${Object.entries(value)
     .map(([name, one]) => `${JSON.stringify(name)}:${encode(one, style)}`)
     .join(",")}}`;

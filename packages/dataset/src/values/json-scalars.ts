@@ -13,8 +13,6 @@ export interface JsonStyle {
   readonly special: (number: number) => string;
   /** Default: `-0.0`, because most parsers take `-0` for an integer. */
   readonly negativeZero?: string;
-  /** True if a bigint beyond 2^53 is a string. */
-  readonly quotesLongs?: boolean;
 }
 
 interface ScalarCodec {
@@ -45,8 +43,7 @@ export const jsonScalars: Readonly<Record<ScalarKind, ScalarCodec>> = {
   float: floating,
   double: floating,
   long: {
-    encode: (value: bigint, { quotesLongs }) =>
-      quotesLongs === true && !Number.isSafeInteger(Number(value)) ? `"${value}"` : String(value),
+    encode: (value: bigint) => String(value),
     decode(json) {
       if (Number.isSafeInteger(json)) return BigInt(json as number);
       const exact = exactNumber(json, 0);

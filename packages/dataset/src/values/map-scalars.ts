@@ -8,33 +8,30 @@ export const unchanged: Convert = (value) => value;
 
 interface Conversions {
   readonly scalar: (type: DataType) => Convert;
-  /** Converts an array, pairs or an object to a nested value of another library. Default: pairs become a `Map`. */
-  readonly close?: Readonly<Record<"array" | "map" | "struct", (value: never) => unknown>>;
 }
 
 /** Returns a function that converts the scalars of a value at any depth. NULL stays. */
 export function mapScalars(type: DataType, conversions: Conversions): Convert {
   const { kind } = type;
-  const { scalar, close } = conversions;
+  const { scalar } = conversions;
   if (kind !== "array" && kind !== "map" && kind !== "struct")
     return scalar(type) === unchanged ? unchanged : orNull(scalar(type));
   const parts = partTypesOf(type).map((part) => mapScalars(part, conversions));
-  if (close === undefined && parts.every((part) => part === unchanged)) return unchanged;
+  if (parts.every((part) => part === unchanged)) return unchanged;
   const [first = unchanged, second = unchanged] = parts;
   const names = fieldsOf(type).map(({ name }) => name);
   // An assignment to `__proto__` sets a field only if the object already has it.
   const empty = Object.fromEntries(names.map((name) => [name, null]));
   const rebuild = {
     array: (list: readonly unknown[]) => list.map((one) => first(one)),
-    map: (pairs: Iterable<[unknown, unknown]>) => Array.from(pairs, ([key, one]) => [first(key), second(one)]),
+    map: (pairs: Iterable<[unknown, unknown]>) => new Map(Array.from(pairs, ([key, one]) => [first(key), second(one)])),
     struct: (object: Readonly<Record<string, unknown>>) => {
       const struct: Record<string, unknown> = { ...empty };
       names.forEach((name, index) => (struct[name] = parts[index]?.(fieldValue(object, name))));
       return struct;
     },
   }[kind];
-  const after = close?.[kind] ?? (kind === "map" ? (pairs: [unknown, unknown][]) => new Map(pairs) : unchanged);
-  return orNull((value) => after(rebuild(value as never) as never));
+  return orNull((value) => rebuild(value as never));
 }
 
 /**

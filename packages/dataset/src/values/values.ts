@@ -92,9 +92,8 @@ class TimestampValue implements Timestamp {
   toString(): string {
     const seconds = floorDivide(this.epochMicros, 1_000_000n);
     const micros = this.epochMicros - seconds * 1_000_000n;
-    const whole = new Date(Number(seconds) * 1000).toISOString().replace(/\.000Z$/, "");
-    const fraction = String(micros).padStart(6, "0").replace(/0+$/, "");
-    return `${whole}${fraction === "" ? "" : `.${fraction}`}Z`;
+    const whole = new Date(Number(seconds) * 1000).toISOString().slice(0, -".000Z".length);
+    return micros === 0n ? `${whole}Z` : `${whole}.${String(micros).padStart(6, "0").replace(/0+$/, "")}Z`;
   }
 
   [Symbol.for("nodejs.util.inspect.custom")](): string {

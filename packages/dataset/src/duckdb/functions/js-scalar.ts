@@ -7,8 +7,8 @@ import { callJsFunction } from "../../frame/computed/call-js-function.ts";
 import type { JsFunction } from "../../frame/session/js-functions.ts";
 import type { JsSignature } from "../../plan/functions/user-functions.ts";
 import { toEngineType } from "../values/engine-type.ts";
-import { writerOf } from "../values/local-rows.ts";
 import { readerOf } from "../values/value-reader.ts";
+import { nativeVectorOf, writerOf } from "../values/value-writer.ts";
 
 /**
  * Wraps the function that `current` returns. It is never called with NULL; the result is NULL then. `runAll` runs the
@@ -22,6 +22,7 @@ export function scalarFunction(
   const readers = signature.params.map((type, index) =>
     readerOf({ name: `argument ${index + 1}`, type, nullable: true }),
   );
+  const write = writerOf(signature.result);
   const runEach: typeof runAll = (last, run) => {
     try {
       return runAll(last, run);
@@ -42,10 +43,9 @@ export function scalarFunction(
       const startedMs = performance.now();
       const values = runCallback(() => runEach(columns.at(-1)?.[0], callAll));
       target.profiler?.addFunction({ name: target.signature.name, rowCount, ms: performance.now() - startedMs });
-      writerOf({ name: signature.name, type: signature.result, nullable: true }, values)(output, {
-        from: 0,
-        count: rowCount,
-      });
+      // The vector has room for no other number of values.
+      const fitting = values.length === rowCount ? values : Array.from({ length: rowCount }, (_, row) => values[row]);
+      write(nativeVectorOf(output), fitting);
     },
   });
 }

@@ -1,5 +1,6 @@
 import { assert } from "@tutti/stdx";
 import createXxhash, { type XXHashAPI } from "xxhash-wasm";
+import { encodeString } from "../values/encode-string.ts";
 
 /**
  * A value as Spark hashes it: a letter, then its text. `i`: 32 bits, `l`: 64 bits, `f`: a float, `d`: a double, `n`:
@@ -44,7 +45,8 @@ export function hashLeaves<T>(leaves: readonly Leaf[], first: T, hash: Hash<T>):
 
 function hashBytes<T>(text: string, encoding: "utf8" | "hex", seed: T, hash: Hash<T>): T {
   // A code unit takes at most three bytes.
-  if (text.length * 3 <= scratch.length) return hash(scratch, scratch.write(text, encoding), seed);
+  if (text.length * 3 <= scratch.length)
+    return hash(scratch, encoding === "utf8" ? encodeString(text, scratch, 0) : scratch.write(text, encoding), seed);
   const bytes = Buffer.from(text, encoding);
   return hash(bytes, bytes.length, seed);
 }
@@ -63,20 +65,25 @@ function twosComplement(value: bigint): Buffer {
 
 /** Returns Spark's `hash`: Murmur3 with 32 bits. */
 export function murmur3(bytes: Buffer, length: number, seed: number): number {
-  const rotate = (value: number, count: number): number => (value << count) | (value >>> (32 - count));
   let hash = seed;
-  const mix = (word: number): void => {
-    const scrambled = Math.imul(rotate(Math.imul(word, 0xcc9e2d51), 15), 0x1b873593);
-    hash = (Math.imul(rotate(hash ^ scrambled, 13), 5) + 0xe6546b64) | 0;
-  };
   let at = 0;
-  for (; at + 4 <= length; at += 4) mix(bytes.readInt32LE(at));
-  // Unlike the standard algorithm, Spark mixes each of the last bytes as a whole word.
-  for (; at < length; at += 1) mix(bytes.readInt8(at));
+  for (; at + 4 <= length; at += 4)
+    hash = mix(hash, bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24));
+  // Unlike the standard algorithm, Spark mixes each of the last bytes as a whole word, with its sign.
+  for (; at < length; at += 1) hash = mix(hash, (bytes[at]! << 24) >> 24);
   hash ^= length;
   hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
   hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35);
   return hash ^ (hash >>> 16);
+}
+
+function mix(hash: number, word: number): number {
+  const scrambled = Math.imul(rotate(Math.imul(word, 0xcc9e2d51), 15), 0x1b873593);
+  return (Math.imul(rotate(hash ^ scrambled, 13), 5) + 0xe6546b64) | 0;
+}
+
+function rotate(value: number, count: number): number {
+  return (value << count) | (value >>> (32 - count));
 }
 
 let xxhash: XXHashAPI | undefined;
@@ -89,5 +96,12 @@ export async function loadXxhash64(): Promise<void> {
 /** Returns Spark's `xxhash64`. */
 export function xxhash64(bytes: Buffer, length: number, seed: bigint): bigint {
   assert(xxhash !== undefined, "a connection loads xxhash64 before a statement that calls it");
-  return BigInt.asIntN(64, xxhash.h64Raw(bytes.subarray(0, length), seed));
+  return BigInt.asIntN(64, xxhash.h64Raw(bytes === scratch ? scratchStart(length) : bytes.subarray(0, length), seed));
+}
+
+/** A new view for each value would cost more than its hash. */
+const scratchStarts: Uint8Array[] = [];
+
+function scratchStart(length: number): Uint8Array {
+  return (scratchStarts[length] ??= new Uint8Array(scratch.buffer, scratch.byteOffset, length));
 }
