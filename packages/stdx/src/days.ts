@@ -41,11 +41,12 @@ export function isMarkedDay(value: unknown): boolean {
 /** Returns the time of a `Date` for {@link unpackDate}. A day has half a millisecond more, which `new Date` drops. */
 export function packDate(date: Date): number {
   const timeMs = Date.prototype.getTime.call(date);
-  return timeMs % dayMs === 0 && Mark.has(date) ? timeMs + (timeMs < 0 ? -0.5 : 0.5) : timeMs;
+  return Mark.has(date) && timeMs % dayMs === 0 ? timeMs + (timeMs < 0 ? -0.5 : 0.5) : timeMs;
 }
 
 export function unpackDate(packed: number): Date {
-  return Math.abs(packed % 1) === 0.5 ? createDay(packed) : new Date(packed);
+  // The remainder of a large double would take longer than the new object.
+  return packed - Math.floor(packed) === 0.5 ? createDay(packed) : new Date(packed);
 }
 
 export function copyDate(date: Date): Date {

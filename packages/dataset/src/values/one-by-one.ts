@@ -2,7 +2,7 @@
  * Returns the rows of batches one by one. An async generator would be slower. Overlapping calls of `next` are answered
  * in order. `left` aborts when the caller ends the iteration, which a waiting generator would not notice.
  */
-export function oneByOne<R>(open: (left: AbortSignal) => AsyncGenerator<R[]>): AsyncIterableIterator<R> {
+export function oneByOne<R>(open: (left: AbortSignal) => AsyncGenerator<readonly R[]>): AsyncIterableIterator<R> {
   const leaving = new AbortController();
   const batches = open(leaving.signal);
   let rows: readonly R[] = [];
@@ -21,7 +21,7 @@ export function oneByOne<R>(open: (left: AbortSignal) => AsyncGenerator<R[]>): A
   return {
     next() {
       if (pending === undefined && next < rows.length) return Promise.resolve(take());
-      const answer = (pending ?? Promise.resolve()).then(advance);
+      const answer = pending?.then(advance) ?? advance();
       const mine = answer
         .catch(() => undefined)
         .then(() => {

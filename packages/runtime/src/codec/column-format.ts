@@ -29,6 +29,9 @@ export const tags = {
   serializedPacked: 20,
   // All forms have this tag. It precedes a column of records that have no prototype.
   withoutPrototype: 21,
+  // Only the form `extended` has this tag. It precedes the name of a value class, and the keys and columns of its
+  // objects.
+  valueInstances: 22,
 } as const;
 
 /**

@@ -8,7 +8,7 @@ import { restoreKinds } from "./pack-value.ts";
 import { buildInstance, classNamed, type InstanceState } from "./registered-classes.ts";
 import { buildRecords, buildTuples, type Column } from "./row-builders.ts";
 import { readStrings } from "./scalar-columns.ts";
-import type { ValueInstances } from "./value-classes.ts";
+import { valuePrototypeOf, type ValueInstances } from "./value-classes.ts";
 
 /** A serialized column with the objects whose kind the serializer drops. */
 type Message = [values: unknown[], instances: ValueInstances, classes?: Packed["classes"], dictionaries?: object[]];
@@ -62,6 +62,8 @@ function readColumn(reader: ByteReader, count: number): Column {
       const registered = classNamed(readValues(reader, 1)[0] as string);
       return readValues(reader, count).map((state) => buildInstance(registered, state as InstanceState));
     }
+    case tags.valueInstances:
+      return readValueInstances(reader, count);
     case tags.date:
       return datesOf(reader.aligned(Float64Array, count));
     case tags.typedArray:
@@ -73,7 +75,7 @@ function readColumn(reader: ByteReader, count: number): Column {
     case tags.dictionary:
       return lookUp(readValues(reader, reader.u32()), reader.take(count));
     default:
-      throw new RuntimeError("corrupt-block", `column tag must be from 0 to ${tags.withoutPrototype}, got ${tag}`);
+      throw new RuntimeError("corrupt-block", `column tag must be from 0 to ${tags.valueInstances}, got ${tag}`);
   }
 }
 
@@ -108,6 +110,20 @@ function readRecords(reader: ByteReader, count: number): unknown[] {
   const keys = readValues(reader, reader.u32()) as string[];
   const columns = keys.map(() => readColumn(reader, count));
   return buildRecords(keys, columns, count);
+}
+
+/** Changing the prototypes of finished records would take three times as long. */
+function readValueInstances(reader: ByteReader, count: number): unknown[] {
+  const prototype = valuePrototypeOf(readValues(reader, 1)[0] as string);
+  const keys = readValues(reader, reader.u32()) as string[];
+  const columns = keys.map(() => readColumn(reader, count));
+  const instances = new Array<unknown>(count);
+  for (let row = 0; row < count; row += 1) {
+    const instance = Object.create(prototype) as Record<string, unknown>;
+    for (let at = 0; at < keys.length; at += 1) instance[keys[at]!] = columns[at]![row];
+    instances[row] = instance;
+  }
+  return instances;
 }
 
 function sumOf(lengths: Uint32Array): number {

@@ -28,12 +28,16 @@ const groupDepthMax = 2;
  *
  * - `pairs`: functions see only their keys and values.
  * - `groups`: the items of their long lists were rows before a shuffle, and are copied as rows.
+ * - `new groups`: the same for pairs that the caller has made, so that only their keys and values need copies.
  * @internal
  */
-export function* copyRows(rows: readonly unknown[], form?: "pairs" | "groups"): Generator<readonly unknown[]> {
-  const isUnpacked = form === "pairs";
+export function* copyRows(
+  rows: readonly unknown[],
+  form?: "pairs" | "groups" | "new groups",
+): Generator<readonly unknown[]> {
+  const isUnpacked = form === "pairs" || form === "new groups";
   if (isUnpacked ? areFlatPairs(rows) : arePrimitives(rows)) return yield rows;
-  const copier = new RowCopier({ hasGroups: form === "groups" });
+  const copier = new RowCopier({ hasGroups: form === "groups" || form === "new groups" });
   const isPlain = isUnpacked || arePlainTuples(rows);
   const copyOf = (row: unknown): unknown => (isObject(row) ? copier.copyRow(row, isPlain) : row);
   for (let first = 0; first < rows.length; first += chunkRows) yield rows.slice(first, first + chunkRows).map(copyOf);

@@ -43,6 +43,15 @@ export function addDay(instances: ValueInstances, value: object): void {
   instances.get(daysName)?.push(value);
 }
 
+/**
+ * Returns the prototype of a class. A master does not know the class, but must pass its name on, so it gets a new one.
+ */
+export function valuePrototypeOf(name: string): object {
+  const prototype = prototypes.get(name) ?? {};
+  registerValueClass(name, prototype);
+  return prototype;
+}
+
 /** Gives deserialized instances their classes back. */
 export function restoreClasses(instances: ValueInstances): void {
   for (const [name, values] of instances) {
@@ -50,9 +59,7 @@ export function restoreClasses(instances: ValueInstances): void {
       for (const value of values) markDay(value as Date);
       continue;
     }
-    const prototype = prototypes.get(name) ?? {};
-    // A master does not know the class, but must pass its name on.
-    registerValueClass(name, prototype);
+    const prototype = valuePrototypeOf(name);
     for (const value of values) Object.setPrototypeOf(value, prototype);
   }
 }

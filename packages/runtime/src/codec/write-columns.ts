@@ -17,7 +17,7 @@ import { packClasses } from "./pack-classes.ts";
 import { registeredClassOf, stateOfInstance } from "./registered-classes.ts";
 import { writeBigints, writeBooleans, writeDictionary, writeNumbers, writeStrings } from "./scalar-columns.ts";
 import { checkTravels } from "./serialized-values.ts";
-import type { ValueInstances } from "./value-classes.ts";
+import { valueClassNameOf, type ValueInstances } from "./value-classes.ts";
 import { walkValue } from "./value-kinds.ts";
 
 /** The serializer takes less time for fewer values than their columns do. */
@@ -108,8 +108,10 @@ export class ColumnWriter {
     return true;
   }
 
-  #writeRecords(values: List, depth: number): boolean {
-    const prototype = Object.getPrototypeOf(values[0]) === null ? null : Object.prototype;
+  /** `className`: that of the first value, if it has a value class. undefined: only plain records are written. */
+  #writeRecords(values: List, depth: number, className?: string): boolean {
+    const own = Object.getPrototypeOf(values[0]) as object | null;
+    const prototype = own === null || className !== undefined ? own : Object.prototype;
     if (!isRecord(values[0], prototype)) return false;
     const keys = Object.keys(values[0]);
     if (keys.length === 0 || keys.length > recordKeysMax || keys.includes("__proto__")) return false;
@@ -123,7 +125,8 @@ export class ColumnWriter {
     }
     if (!this.#areNew(values)) return true;
     if (prototype === null) this.#writer.u8(tags.withoutPrototype);
-    this.#writer.u8(tags.record);
+    this.#writer.u8(className === undefined ? tags.record : tags.valueInstances);
+    if (className !== undefined) writeStrings(this.#writer, [className]);
     this.#writer.u32(keys.length);
     writeStrings(this.#writer, keys);
     for (const column of columns) this.write(column, depth + 1);
@@ -171,7 +174,10 @@ export class ColumnWriter {
       // This test comes first, because the others would read a long list for each row that shares it.
       if (new Set(values).size < values.length || !arePlainLists(values) || values.some(hasSymbolKeys)) return false;
       if (this.#areNew(values)) this.#writeLists(values, depth);
-    } else return false;
+    } else {
+      const className = valueClassNameOf(values[0]);
+      return className !== undefined && this.#writeRecords(values, depth, className);
+    }
     return true;
   }
 

@@ -29,6 +29,7 @@ import { addToMoments, mergeMoments, noMoments, statisticsOf, type Moments, type
 import type { WrittenPart } from "./written-part.ts";
 import type { OutputPart } from "../../files/commits/output-committer.ts";
 import { packZero, zeroMaker } from "../zero-value.ts";
+import { oneByOne } from "../../values/one-by-one.ts";
 import { hideSecrets } from "../../base/hide-secrets.ts";
 import { makePrivate } from "../../files/file-modes.ts";
 
@@ -62,12 +63,12 @@ export class ActionsHandle extends PairTransformationsHandle {
     const { rowsMax = Infinity, ...options } = checkCollectOptions("collect", given);
     if (rowsMax === Infinity) {
       const { partitions } = await this.runJob("collect", { sink: { kind: "collect" }, options });
-      return partitions.flat();
+      return joined(partitions);
     }
     checkCount("collect: rowsMax", rowsMax);
     const sink = { kind: "collect", enoughRows: rowsMax + 1 } as const;
     try {
-      return (await this.runJob("collect", { sink, options, rowsMax })).partitions.flat();
+      return joined((await this.runJob("collect", { sink, options, rowsMax })).partitions);
     } catch (thrown) {
       if (!(thrown instanceof DatasetError) || thrown.code !== "too-many-rows") throw thrown;
       const what = `the RDD has more than ${rowsMax} elements (rowsMax); use take() or toLocalIterator(), or save it to files`;
@@ -76,16 +77,16 @@ export class ActionsHandle extends PairTransformationsHandle {
   }
 
   toLocalIterator(options?: ActionOptions): AsyncIterableIterator<unknown> {
-    return this.#iterate(checkActionOptions("toLocalIterator", options));
+    const checked = checkActionOptions("toLocalIterator", options);
+    return oneByOne(() => this.#iterate(checked));
   }
 
-  async *#iterate(options: ActionOptions): AsyncIterableIterator<unknown> {
+  async *#iterate(options: ActionOptions): AsyncGenerator<readonly unknown[]> {
     const own = this.startAction();
     // A program may drop an iterator before its end.
     this.host.lifetimes.whenUnreachable(own, own.action.end);
-    const partitions = own.#readPartitions(options);
     try {
-      for await (const rows of partitions) yield* rows;
+      yield* own.#readPartitions(options);
     } finally {
       own.action.end();
     }
@@ -169,7 +170,7 @@ export class ActionsHandle extends PairTransformationsHandle {
   }
 
   async countByValue(options?: ActionOptions): Promise<Map<unknown, number>> {
-    return await this.map((element) => [element, null]).countByKey(checkActionOptions("countByValue", options));
+    return await this.map((element) => [element, 1]).#sumOnes(checkActionOptions("countByValue", options));
   }
 
   async countApproxDistinct(given?: ActionOptions): Promise<number> {
@@ -334,11 +335,12 @@ export class ActionsHandle extends PairTransformationsHandle {
   }
 
   async countByKey(options?: ActionOptions): Promise<Map<unknown, number>> {
-    const ones = this.map((pair) => [asPair(pair)[0], 1]);
-    return (await ones.reduceByKeyLocally(
-      (left, right) => (left as number) + (right as number),
-      checkActionOptions("countByKey", options),
-    )) as Map<unknown, number>;
+    return await this.map((pair) => [asPair(pair)[0], 1]).#sumOnes(checkActionOptions("countByKey", options));
+  }
+
+  async #sumOnes(options: ActionOptions): Promise<Map<unknown, number>> {
+    const add: Call = (left, right) => (left as number) + (right as number);
+    return (await this.reduceByKeyLocally(add, options)) as Map<unknown, number>;
   }
 
   async collectAsMap(options?: ActionOptions): Promise<Map<unknown, unknown>> {
@@ -485,12 +487,9 @@ export class ActionsHandle extends PairTransformationsHandle {
       keyed.sort((left, right) => direction * compareKeys(left.key, right.key));
       return keyed.slice(0, count).map(({ row }) => row);
     };
-    return await this.#summarized((rows: readonly unknown[]) => choose(rows, key), {
-      kind: "extremes",
-      fn: key,
-      count,
-      direction,
-    }).asAction(async (rdd) => choose(await rdd.collect(options), rdd.atCall(key)));
+    return await this.#summarized(key, { kind: "extremes", fn: key, count, direction }).asAction(async (rdd) =>
+      choose(await rdd.collect(options), rdd.atCall(key)),
+    );
   }
 
   async #someStats(operation: string, options: ActionOptions | undefined): Promise<Statistics> {
@@ -508,6 +507,7 @@ export class ActionsHandle extends PairTransformationsHandle {
     return this.#summarized(combine, summary).coalesce(partitionCount);
   }
 
+  /** Tasks compute the summary. `fn` stands for it in the checks of what a job reads and changes. */
   #summarized(fn: AnyFunction, summary: Summary<AnyFunction>): this {
     return this.derive({ kind: "mapPartitions", input: this.lineage, fn, summary });
   }
@@ -516,6 +516,14 @@ export class ActionsHandle extends PairTransformationsHandle {
 /** The search for lost writes knows this name: the result of such a function does not reach the program. */
 function forEffect(calledForEffect: Call): Call {
   return (value) => calledForEffect(value);
+}
+
+/** `flat` takes ten times as long for each row. */
+function joined(partitions: readonly (readonly unknown[])[]): unknown[] {
+  const rows = new Array<unknown>(sumOf(partitions.map(({ length }) => length)));
+  let end = 0;
+  for (const partition of partitions) for (let at = 0; at < partition.length; at += 1) rows[end++] = partition[at];
+  return rows;
 }
 
 function sumOf(counts: readonly unknown[]): number {

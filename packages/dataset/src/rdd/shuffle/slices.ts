@@ -1,5 +1,6 @@
 import { markPlainTuples } from "@tutti/runtime/internal";
 import { hashKey } from "../hash-key.ts";
+import { isComposite } from "../key.ts";
 import { pairError } from "../pair.ts";
 import type { Slicing } from "../program.ts";
 
@@ -27,8 +28,10 @@ export class Slices {
     for (let index = 0; index < pairs.length; index += 1) {
       const pair = pairs[index];
       if (!Array.isArray(pair)) throw pairError(pair);
+      // The hash also rejects invalid keys.
+      if (sliceCount === 1 && !isComposite(pair[0])) this.add(0, pair);
       // The shifts make V8 divide integers.
-      this.add(((hashKey(pair[0]) >>> 0) % (sliceCount >>> 0)) >>> 0, pair);
+      else this.add(((hashKey(pair[0]) >>> 0) % (sliceCount >>> 0)) >>> 0, pair);
     }
   }
 

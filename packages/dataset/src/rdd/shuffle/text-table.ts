@@ -19,6 +19,8 @@ export class TextTable {
   /** Open addressing with pairs of numbers: a hash and a position. Their count is a power of two. */
   #slots: Int32Array = new Int32Array(2 * 4);
   #positions: Map<string, number> | undefined;
+  /** The hash of the last text that `find` did not find. */
+  #missedHash: number = 0;
 
   /** Returns the position of a text, or -1. */
   find(text: string): number {
@@ -29,7 +31,10 @@ export class TextTable {
     let slot = (hash * 2) & last;
     for (let steps = 0; steps < stepsMax; steps += 1) {
       const found = slots[slot] as number;
-      if (found === 0) return -1;
+      if (found === 0) {
+        this.#missedHash = hash;
+        return -1;
+      }
       const position = slots[slot + 1] as number;
       if (found === hash && this.keys[position] === text) return position;
       slot = (slot + 2) & last;
@@ -38,14 +43,14 @@ export class TextTable {
     return this.find(text);
   }
 
-  /** Adds a text that `find` did not find. */
+  /** Adds the text that the last `find` did not find. */
   add(text: string, value: unknown): void {
     const position = this.keys.push(text) - 1;
     this.values.push(value);
     if (this.#positions !== undefined) this.#positions.set(text, position);
     else {
       if (position * 4 > this.#slots.length) this.#grow();
-      this.#place(hashOf(text), position);
+      this.#place(this.#missedHash, position);
     }
   }
 

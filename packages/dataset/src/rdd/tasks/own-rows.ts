@@ -18,7 +18,8 @@ export async function withOwnRows(
   if (hasOperator || copies === "inputs") return await run(withCopiedInputs(context));
   const output = await run(context);
   if (copies === "nothing") return output;
-  const form = unpackedInputsOf(context).length > 0 ? "groups" : undefined;
+  const hasSteps = branchOfTask(context).steps.length > 0;
+  const form = unpackedInputsOf(context).length === 0 ? undefined : hasSteps ? "groups" : "new groups";
   return { ...output, slices: output.slices.map((rows) => ([] as unknown[]).concat(...copyRows(rows, form))) };
 }
 
