@@ -1,5 +1,5 @@
-import { randomUUID } from "node:crypto";
 import type { TaskContext } from "@tutti/runtime";
+import { randomUuid } from "@tutti/stdx/files";
 
 const prefix = "_attempt-";
 
@@ -8,7 +8,7 @@ const prefix = "_attempt-";
  * different masters may number them alike.
  */
 export function attemptName({ partition, attempt }: Pick<TaskContext, "partition" | "attempt">): string {
-  return `${prefix}${partition}-${attempt}-${randomUUID()}`;
+  return `${prefix}${partition}-${attempt}-${randomUuid()}`;
 }
 
 export function isAttemptName(name: string): boolean {

@@ -1,4 +1,3 @@
-import { randomUUID } from "node:crypto";
 import {
   glob,
   link,
@@ -15,7 +14,14 @@ import {
 import type { Dirent, Stats } from "node:fs";
 import { dirname, join } from "node:path";
 import { inParallel, withDetails } from "@tutti/stdx";
-import { makeDirectoryDurably, removeWithRetry, renameWithRetry, syncDirectory, syncFile } from "@tutti/stdx/files";
+import {
+  makeDirectoryDurably,
+  randomUuid,
+  removeWithRetry,
+  renameWithRetry,
+  syncDirectory,
+  syncFile,
+} from "@tutti/stdx/files";
 import { DatasetError } from "../base/dataset-error.ts";
 import { cleanUp } from "./publish/clean-up.ts";
 import { creationFailure } from "./creation-errors.ts";
@@ -57,7 +63,7 @@ export const localFiles: FileAccess = {
     return writer(name, await writing(name, open(name, "w")));
   },
   async create(name, content) {
-    const pending = `${name}.${randomUUID()}`;
+    const pending = `${name}.${randomUuid()}`;
     try {
       const file = await open(pending, "wx");
       try {

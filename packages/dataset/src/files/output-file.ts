@@ -2,7 +2,7 @@ import path from "node:path";
 import type { QueryScope } from "../base/queries/query-scope.ts";
 import { outputExists, publishByRename } from "./commits/rename/commit-by-rename.ts";
 import { DatasetError } from "../base/dataset-error.ts";
-import { openFragmentDirectory } from "./fragment-directory.ts";
+import { isTemporary, openFragmentDirectory } from "./fragment-directory.ts";
 import { locate } from "./location.ts";
 import { joinPath } from "./paths/join-path.ts";
 import { cleanUp } from "./publish/clean-up.ts";
@@ -47,6 +47,12 @@ export async function writeFile(
     } finally {
       await cleanUp(local.remove());
     }
+  }
+  // The owner of a temporary directory is the only reader of its file, and removes it after a failure.
+  if (old === undefined && isTemporary(target)) {
+    const [name, rowCount] = await write(path.dirname(target));
+    await localFiles.rename(path.join(path.dirname(target), name), target);
+    return rowCount;
   }
   const pending = await outputs.prepare(target, mode, signal);
   if (pending === undefined) return 0;

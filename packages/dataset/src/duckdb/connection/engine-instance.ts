@@ -72,6 +72,10 @@ class EngineInstance {
     return new EngineConnection(native, { loans, macros, prepared, scope, recycle, holdSpillDirectory });
   }
 
+  removeIdleDirectory(): void {
+    this.#directory.removeIfIdle();
+  }
+
   async close(): Promise<void> {
     this.#isClosed = true;
     const opened = await this.#opening?.catch(() => undefined);
@@ -160,6 +164,11 @@ export function addInstance(id: string, limits: EngineLimits): () => Promise<voi
     ownInstances.delete(id);
     await instance.close();
   };
+}
+
+/** Removes the spill directory of the shared instance unless a query uses it, so that a closed context leaves none. */
+export function leaveSharedInstance(): void {
+  shared?.removeIdleDirectory();
 }
 
 /**

@@ -3,7 +3,7 @@ import { contextClosed } from "../../base/aborted.ts";
 import type { QueryScope } from "../../base/queries/query-scope.ts";
 import { sqlName } from "../../plan/functions/sql-type.ts";
 import type { EngineConnection } from "../connection/engine-connection.ts";
-import { addInstance, connectEngine } from "../connection/engine-instance.ts";
+import { addInstance, connectEngine, leaveSharedInstance } from "../connection/engine-instance.ts";
 import type { FrameEngineOptions, TaskOptions } from "../stages/engine-options.ts";
 
 /** The connections of one context, and its instance of the engine if it has limits of its own. */
@@ -53,6 +53,7 @@ export function openContextConnections({ timeZone, limits, isRemote = false }: F
       isClosed = true;
       await Promise.all(Array.from(open, (connection) => connection.close()));
       await closeInstance?.();
+      leaveSharedInstance();
     },
   };
 }

@@ -27,6 +27,7 @@ import {
 } from "./evaluate-once.ts";
 import { withGuardedLists } from "./guarded-lists.ts";
 import { withLazyOperands } from "./lazy-operands.ts";
+import { packedChoices, packedList } from "./literal-lists.ts";
 import type { Conjunct } from "./ordered-conjuncts.ts";
 import { bindingName, bindSharedParts } from "./shared-parts.ts";
 import { memoize } from "../../base/memoize.ts";
@@ -93,7 +94,7 @@ function compileNode(expression: Resolved, scope: ExpressionScope): string {
       if ((expression.name === "and" || expression.name === "or") && sizeOf(expression) > nestedChainSizeMax)
         return `(${linksOf(expression, expression.name).map(compile).join(` ${expression.name.toUpperCase()} `)})`;
       if (expression.name === bindingName) return `invoke(${expression.args.map(compile).join(", ")})`;
-      return compileCall(withUsedJsonField(expression), scope, "");
+      return compileLongList(expression, scope) ?? compileCall(withUsedJsonField(expression), scope, "");
     case "case": {
       const branches = expression.branches.map(({ when, value }) => `WHEN ${compile(when)} THEN ${compile(value)}`);
       const otherwise = expression.otherwise === undefined ? "" : ` ELSE ${compile(expression.otherwise)}`;
@@ -122,6 +123,14 @@ const nestedChainSizeMax = 500;
 
 function linksOf(chain: Resolved, name: string): readonly Resolved[] {
   return chain.kind === "call" && chain.name === name ? chain.args.flatMap((arg) => linksOf(arg, name)) : [chain];
+}
+
+/** undefined: the call is no array or IN with a long list of literals. */
+function compileLongList({ name, args, type }: ResolvedCall, scope: ExpressionScope): string | undefined {
+  if (name === "array" && type.kind === "array") return packedList(args, type.element);
+  const [operand] = args;
+  const list = name === "in" && operand !== undefined ? packedChoices(args.slice(1), operand.type) : undefined;
+  return list && `list_contains(${list}, ${compileNode(operand as Resolved, scope)})`;
 }
 
 /** In a filter NULL counts as false, so that IN needs no exact NULL and stays a single semi join. */

@@ -1,4 +1,4 @@
-import { randomUUID } from "node:crypto";
+import { randomUuid } from "@tutti/stdx/files";
 import { createPrivateDirectory } from "../../files/fragment-directory.ts";
 import { writePieces } from "../stages/parquet-pieces.ts";
 import type { PartitionSummary } from "./frame-output.ts";
@@ -20,7 +20,7 @@ export async function partitionFiles(
     }
   };
   await createPrivateDirectory(target.directory);
-  const written = await writePieces(pieces(), { directory: target.directory, name: randomUUID() });
+  const written = await writePieces(pieces(), { directory: target.directory, name: randomUuid() });
   const { rows, files = [] } = summary ?? {};
   return rows === undefined || rows.rowCount === 0 ? [...files, ...written] : [await writeRowFile(rows, target)];
 }

@@ -1,5 +1,5 @@
-import { randomUUID } from "node:crypto";
 import path from "node:path";
+import { randomUuid } from "@tutti/stdx/files";
 import type { QueryScope } from "../../base/queries/query-scope.ts";
 import type { SizedRows } from "../../frame/computed/row-buffer.ts";
 import { connectEngine, useConnection } from "../connection/engine-instance.ts";
@@ -16,7 +16,7 @@ export interface RowFileTarget {
 
 /** Writes rows into a new Parquet file, and returns its path. */
 export async function writeRowFile(rows: SizedRows, { directory, scope }: RowFileTarget): Promise<string> {
-  const id = randomUUID();
+  const id = randomUuid();
   const file = path.join(directory, `${id}.parquet`);
   const source = `tutti_local('${id}', '${rows.schema.map((_, index) => index).join(",")}')`;
   const format = `${exchangeFormat}, ROW_GROUP_SIZE ${Math.ceil((rows.rowCount * groupBytes) / rows.bytes)}`;

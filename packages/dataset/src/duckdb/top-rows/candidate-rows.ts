@@ -2,7 +2,12 @@
 import { isKeyType } from "../../plan/passes/rewrites/expressions.ts";
 import { narrowed } from "../../plan/lower/nodes.ts";
 import type { Schema } from "../../plan/types/data-type.ts";
-import { rowNumberColumn, type ResolvedPlan, type ResolvedSortKey } from "../../plan/nodes/resolved-plan.ts";
+import {
+  rowNumberColumn,
+  type PlanOf,
+  type ResolvedPlan,
+  type ResolvedSortKey,
+} from "../../plan/nodes/resolved-plan.ts";
 
 /** The rows that a limit takes. */
 export interface Page {
@@ -112,6 +117,24 @@ WHERE r.${column} >= k.low AND r.${column} <= k.high LIMIT ${count})\nUNION ALL 
     ` r, (FROM tutti_keys WHERE ${column} IS NULL LIMIT 1) WHERE r.${column} IS NULL`,
   ];
   return textOf(parts, [ranked, rows, ranked, rows], rows.schema);
+}
+
+/**
+ * Sorts the columns of the keys alone, and returns the rows that have the position in a file of one of the first.
+ * `column`: that position.
+ */
+export function rowsAtTopPositions(
+  sort: PlanOf<"sort">,
+  { column, count }: { readonly column: number; readonly count: number },
+): ResolvedPlan {
+  const { schema } = sort.input;
+  const first: ResolvedPlan = { kind: "limit", input: { ...sort, schema }, count, offset: 0, schema };
+  const parts = [
+    `WITH tutti_keys AS MATERIALIZED (SELECT c${column} FROM `,
+    ")\nSELECT r.* FROM ",
+    ` r SEMI JOIN tutti_keys USING (c${column})`,
+  ];
+  return textOf(parts, [first, sort.input], schema);
 }
 
 function orderBy({ column, direction, nulls }: ColumnKey): string {

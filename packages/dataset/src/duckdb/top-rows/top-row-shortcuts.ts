@@ -1,7 +1,14 @@
 // Makes queries for the top rows of a large table fast. The engine's own rules for them are off; see `wrongOptimizers`.
 import { columnAt } from "../../plan/nodes/scope.ts";
 import type { ScanNode } from "../../plan/nodes/plan-node.ts";
-import { rowKeyColumn, type PlanOf, type ResolvedPlan, type TextPlan } from "../../plan/nodes/resolved-plan.ts";
+import { columnsIn } from "../../plan/nodes/input-columns.ts";
+import {
+  rowKeyColumn,
+  rowNumberColumn,
+  type PlanOf,
+  type ResolvedPlan,
+  type TextPlan,
+} from "../../plan/nodes/resolved-plan.ts";
 import { rowsUpToLastKeys } from "../../plan/passes/rewrites/last-keys.ts";
 import { projected } from "../../plan/lower/nodes.ts";
 import { foldPlan, inputsOf, nodesOf, withParts } from "../../plan/nodes/walk-plan.ts";
@@ -13,6 +20,7 @@ import {
   hasPlainKeys,
   lastRowCount,
   lastRowsFirst,
+  rowsAtTopPositions,
   rowsUpToLastKey,
   topRowsBy,
   type Page,
@@ -41,6 +49,8 @@ export interface TopRowTools {
 const countMax = 50;
 /** A second scan of a cache saves nothing if the key is most of a row. */
 const cachedColumnCountMin = 3;
+/** With fewer columns beside the keys, a second scan costs more than it saves. */
+const unreadColumnCountMin = 3;
 const scanBytesMin = 4 * 1024 * 1024;
 /** Opening smaller files takes longer than decoding them. */
 const fileBytesMin = 256 * 1024;
@@ -116,8 +126,20 @@ class Shortcuts {
       nulls,
     }));
     const top = topRowsBy(keys, page);
-    const input = top && this.#candidatesOf(top, sort.input, sort.input);
+    const input = (top && this.#candidatesOf(top, sort.input, sort.input)) ?? this.#candidatesByPosition(sort, page);
     return input && { ...sort, input };
+  }
+
+  /** For a computed first key, to which no statistics apply. The position in a file is a key that breaks ties. */
+  #candidatesByPosition(sort: PlanOf<"sort">, { count }: Page): ResolvedPlan | undefined {
+    const values = sort.keys.map(({ input }) => input);
+    const position = values.find((value) => value.kind === "column" && value.name === rowNumberColumn);
+    const unreadCount = sort.input.schema.length - new Set(columnsIn(values)).size;
+    if (position?.kind !== "column" || count > countMax || unreadCount < unreadColumnCountMin) return undefined;
+    const leaf = this.#steps.leafOf(sort.input, position.index);
+    return leaf && isLargeLeaf(leaf, this.#tools)
+      ? rowsAtTopPositions(sort, { column: position.index, count })
+      : undefined;
   }
 
   #applyToText(text: TextPlan, demand: Demand, madeOf: MadeOf): ResolvedPlan {

@@ -214,17 +214,10 @@ function guarded(
   if (pattern === undefined) return { value: sql, name };
   const shown = new RegExp(pattern).test(name) ? `'${name}` : name;
   if (type.kind !== "string" || type === spelledNumberType) return { value: sql, name: shown };
-  const isFormula = `(${mayStartFormula(sql)}) AND regexp_matches(${sql}, ${sqlText(pattern)})`;
+  // Most cells start with an ASCII letter or a digit, and skip the slower pattern. Codes have no collation.
+  const mayBeFormula = `ascii(${sql}) NOT BETWEEN 65 AND 122 AND ascii(${sql}) NOT BETWEEN 48 AND 60`;
+  const isFormula = `${mayBeFormula} AND regexp_matches(${sql}, ${sqlText(pattern)})`;
   return { value: `CASE WHEN ${isFormula} THEN chr(39) || ${sql} ELSE ${sql} END`, name: shown };
-}
-
-/**
- * Returns a condition that is false if a string starts with an ASCII letter or a digit. Most cells then skip the
- * pattern, which is slower. It compares bytes, so that no collation applies.
- */
-function mayStartFormula(sql: string): string {
-  const bytes = `encode(${sql})`;
-  return `${bytes} < '0'::BLOB OR (${bytes} >= '='::BLOB AND ${bytes} < 'A'::BLOB) OR ${bytes} >= '{'::BLOB`;
 }
 
 const endings: Readonly<Record<FileFormat, string>> = {

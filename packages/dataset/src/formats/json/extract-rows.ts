@@ -69,7 +69,12 @@ class RowExtractor {
     for (let at = 0; at < chunk.length; at += 1) {
       const byte = chunk[at] as number;
       const isInRows = this.#matched === rowDepth;
-      if (this.#state === "string" || this.#state === "escape") {
+      const end =
+        isInRows && byte > space && this.#closers.length > rowDepth ? this.#copyMembers(chunk, at, output, length) : at;
+      if (end > at) {
+        length += end - at;
+        at = end - 1;
+      } else if (this.#state === "string" || this.#state === "escape") {
         this.#takeQuoted(byte, at);
         if (isInRows) output[length++] = byte;
         else if (this.#closers.length === this.#matched && this.#key.length <= this.#keyBytesMax) this.#key.push(byte);
@@ -90,6 +95,27 @@ class RowExtractor {
 
   end(): void {
     if (this.#closers.length > 0) throw this.#malformed("the file ends inside a value", 0);
+  }
+
+  /**
+   * Copies the bytes within a row up to the next bracket, blank, escape or fault, and returns its position. Most bytes
+   * pass here, because a loop with its state in a variable is three times as fast.
+   */
+  #copyMembers(chunk: Buffer, start: number, output: Buffer, offset: number): number {
+    let state = this.#state;
+    let at = start;
+    for (; at < chunk.length && state !== "escape"; at += 1) {
+      const byte = chunk[at] as number;
+      if (state === "string") {
+        if (byte === backslash || byte === lineFeed) break;
+        if (byte === quote) state = "afterString";
+      } else if (byte === comma || byte === colon) state = "value";
+      else if (state === "afterString" || byte <= space || isBracket(byte)) break;
+      else if (byte === quote) state = "string";
+      output[offset + at - start] = byte;
+    }
+    this.#state = state;
+    return at;
   }
 
   #takeQuoted(byte: number, at: number): void {
@@ -157,4 +183,8 @@ class RowExtractor {
     const what = `the JSON has no array at rowsAt: ${JSON.stringify(this.#rowsAt)}`;
     return new DatasetError("unreadable", `${this.#file}, line ${this.#line}\n${what}\n${advice}`);
   }
+}
+
+function isBracket(byte: number): boolean {
+  return byte === openBracket || byte === closeBracket || byte === openBrace || byte === closeBrace;
 }

@@ -1,4 +1,4 @@
-import { randomUUID } from "node:crypto";
+import { randomUuid } from "@tutti/stdx/files";
 import { checkArguments } from "../../base/call-checks.ts";
 import { checkFunction } from "../../base/check-argument.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
@@ -69,7 +69,7 @@ function callerOf<R>(
   described: Omit<JsSignature, "id">,
   fn: unknown,
 ): (...args: readonly unknown[]) => Column<R | null> {
-  const signature = { id: `tutti_udf_${randomUUID().replaceAll("-", "")}`, ...described };
+  const signature = { id: `tutti_udf_${randomUuid().replaceAll("-", "")}`, ...described };
   const made: JsFunction = { signature, fn: fn as (...args: unknown[]) => unknown };
   registerJsFunction(made);
   const named: Expression = Object.freeze({ kind: "literal", value: JSON.stringify(signature) });

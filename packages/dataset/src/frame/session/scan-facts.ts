@@ -55,9 +55,14 @@ async function factsOf(
   if (isLocal ? !isEmbedded : !hasAllVersions) return undefined;
   const options = { isRecursive: true, isRaw: settingsOf(scan).rawFiles, signal };
   const files = (await Promise.all(scan.paths.map((name) => findFiles(name, options)))).flat();
-  const version = hash("sha256", files.map((file) => `${file.path}:${versionKey(file)}`).join("|"));
   const bytes = files.reduce((sum, file) => sum + file.bytes, 0);
   // A file that is named twice would have each key twice.
   const isPlain = isLocal && new Set(files.map(({ path }) => path)).size === files.length;
-  return { version, ...(isPlain && { local: { fileCount: files.length, bytes } }) };
+  return {
+    // Only random values need it, and loading `node:crypto` takes as long as a small query.
+    get version() {
+      return hash("sha256", files.map((file) => `${file.path}:${versionKey(file)}`).join("|"));
+    },
+    ...(isPlain && { local: { fileCount: files.length, bytes } }),
+  };
 }

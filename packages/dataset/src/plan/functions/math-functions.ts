@@ -28,6 +28,7 @@ import { extremeOfList, hasInnerNulls, orderKey } from "./nested-order.ts";
 import { roundNumber } from "./round-sql.ts";
 import { sqlError, sqlType } from "./sql-type.ts";
 import { call } from "./term.ts";
+import { keyedUuidSql } from "./uuid.ts";
 
 /** Functions of one double that Spark and the engine compute in the same way, by the same name. */
 const plain = ["asinh", "atan", "cosh", "degrees", "radians", "sinh", "tanh"];
@@ -259,9 +260,10 @@ export const mathFunctions: readonly FunctionEntry[] = [
     yieldsToUser: true,
     spark: "monotonically_increasing_id",
   }),
-  // The first argument of these two is a seed, and the others identify the row.
+  // The first argument of these three is a seed, and the others identify the row.
   defineFunction("keyed_rand", ["string any*", doubleType, uniform("$*")], ofPlanner),
   defineFunction("keyed_randn", ["string any*", doubleType, normal(uniform("$*"), uniform("'n', $*"))], ofPlanner),
+  defineFunction("keyed_uuid", ["string any*", stringType, keyedUuidSql], ofPlanner),
   defineFunction("row_hash", ["any any*", longType, "(hash($*) >> 2)::BIGINT"], ofPlanner),
   // Takes pairs of a value and its order, such as `desc NULLS last`.
   defineFunction("tutti_sort_key", ["any any*", binaryType, sortKey], ofPlanner),

@@ -29,6 +29,7 @@ import { onBytes } from "./on-bytes.ts";
 import { failedFunction, sqlError, sqlErrorAbout } from "./sql-type.ts";
 import { call, cast, constantText, when, type Term } from "./term.ts";
 import { withValues } from "./with-values.ts";
+import { uuid } from "./uuid.ts";
 
 const returning =
   (type: DataType) =>
@@ -176,17 +177,6 @@ const withBackslashes: Rewrite = ([value, pattern, escape], { name }) => {
     throw new DatasetError("invalid-argument", `in a pattern of LIKE, ${mark} must be followed by %, _ or ${mark}`);
   return call(name, value, text);
 };
-
-/** Derives a version 4 UUID from `rand`, so that the planner and streams treat it as they treat other random values. */
-function uuid(): Term {
-  const random = call("concat_ws", " ", ...Array.from({ length: 3 }, () => call("rand")));
-  return call(
-    "regexp_replace",
-    call("md5", random),
-    "^([0-9a-f]{8})([0-9a-f]{4})[0-9a-f]([0-9a-f]{3})[0-9a-f]([0-9a-f]{3})",
-    "$1-$2-4$3-a$4-",
-  );
-}
 
 const concatenated: Coerce = (args, site) => {
   if (args.length === 0) return [""];

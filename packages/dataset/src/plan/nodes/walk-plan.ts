@@ -112,13 +112,19 @@ export function nodesBelow(nodes: readonly ResolvedPlan[]): ReadonlySet<Resolved
   return below;
 }
 
+/** Each pass asks for the parts of each node, and a node may have thousands of expressions. */
+const subqueries = new WeakMap<ResolvedPlan, readonly ResolvedPlan[]>();
+
 /** Returns the plans of the subqueries in a node's own expressions. */
 export function subqueriesOf(plan: ResolvedPlan): readonly ResolvedPlan[] {
+  const known = subqueries.get(plan);
+  if (known !== undefined) return known;
   const found: ResolvedPlan[] = [];
   const look = (expression: Resolved): void => {
     if (expression.kind === "subquery" || expression.kind === "inSubquery") found.push(expression.plan);
   };
   for (const expression of expressionsOf(plan)) if (expression.kind !== "column") walkExpression(expression, look);
+  subqueries.set(plan, found);
   return found;
 }
 

@@ -1,4 +1,5 @@
-import { scratchFolder } from "@tutti/testkit";
+import { createPrng } from "@tutti/stdx";
+import { scaledSeeds, scratchFolder } from "@tutti/testkit";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { unrepeatableName } from "../../../src/duckdb/top-rows/select-syntax.ts";
 import { col, createContext, expr, t, udf, type DataFrame } from "../../../src/index.ts";
@@ -108,6 +109,20 @@ test.each(queries)("top rows by %s are the same in a large cache", async (_, que
   expect(await idsOf(query(cache))).toEqual(ids);
 });
 
+test.each(scaledSeeds(3))("top rows by a computed key are the first of a whole sort, with seed %i", async (seed) => {
+  const prng = createPrng(seed);
+  const operand = ["id", "nullif(at % 5000, 7) * shop", "hash(note)"][seed % 3];
+  const key = expr(`(${operand}) % ${1 + prng.nextBelow(5000)}`);
+  const [offset, count] = [prng.nextBelow(20), 1 + prng.nextBelow(30)];
+  const some = orders().filter(col("id").lt(prng.nextBelow(30_000)));
+  const wide = some.withColumns(() => ({ a: expr("upper(note)"), b: expr("id + 1") }));
+  for (const sorted of [wide.orderBy(key), wide.withColumn("key", key).orderBy(col("key").desc())]) {
+    const page = sorted.offset(offset).limit(count);
+    expect(await scanCountOf(page)).toBe(2);
+    expect(await page.collect()).toEqual((await sorted.limit(60).collect()).slice(offset, offset + count));
+  }
+});
+
 test("a sort with a limit reads the last rows of a large cache first", async () => {
   const profile = await cache.orderBy(col("id").desc()).limit(2).explain({ analyze: true });
   expect(profile.split("== Profile ==")[1]).toContain("rowid");
@@ -195,7 +210,6 @@ test.each<[string, (table: DataFrame) => DataFrame]>([
   ["a user's function", (table) => table.filter(same(col("id")).gt(0))],
   ["ids", (table) => table.withColumn("n", expr("monotonically_increasing_id()"))],
   ["explode", (table) => table.selectExpr("*", "unnest([1, 2]) as n")],
-  ["a computed key", (table) => table.withColumn("at", expr("-at"))],
 ])("the rows after %s are read once", async (_, step) => {
   expect(await scanCountOf(step(orders()).orderBy("at").limit(2))).toBe(1);
 });

@@ -39,6 +39,6 @@ test("a query in parts can be canceled and leaves no files", async () => {
   const endless = cut.rangeFrame(0, 3_000_000_000).crossJoin(cut.rangeFrame(0, 1000).select((c) => c.id.as("other")));
   const run = endless.agg((c) => ({ s: sum(c.id.plus(c.other)) })).collect({ timeoutMs: 300 });
   await expect(run).rejects.toMatchObject({ code: "timeout" });
-  const after = (await readdir(tmpdir())).filter((name) => name.startsWith(`tutti-fragment-${process.pid}-`));
-  expect(after).toEqual(before);
+  const isNew = (name: string): boolean => name.startsWith(`tutti-fragment-${process.pid}-`) && !before.includes(name);
+  await expect.poll(async () => (await readdir(tmpdir())).filter(isNew)).toEqual([]);
 });

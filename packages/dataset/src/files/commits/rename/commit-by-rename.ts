@@ -1,7 +1,7 @@
-import { randomUUID } from "node:crypto";
 import { lstat } from "node:fs/promises";
 import path from "node:path";
 import { inParallel } from "@tutti/stdx";
+import { randomUuid } from "@tutti/stdx/files";
 import { DatasetError, hasFlag } from "../../../base/dataset-error.ts";
 import type { QueryScope } from "../../../base/queries/query-scope.ts";
 import { isAttemptName } from "../../attempt-name.ts";
@@ -50,7 +50,7 @@ export function commitByRename(files: FileAccess): CommitProtocol {
       const exists = (await abortable.look(output)) !== undefined;
       if (exists && mode === "ignore") return undefined;
       if (exists && mode === "errorIfExists") throw outputExists(output);
-      const id = openWrite()?.id ?? randomUUID();
+      const id = openWrite()?.id ?? randomUuid();
       const directory = hiddenName(output, id);
       const parent = path.dirname(directory);
       if (files.sync !== undefined && (await files.look(parent)) === undefined) await files.makeDirectory(parent);
@@ -145,7 +145,7 @@ async function settle(files: FileAccess, output: string, id: string): Promise<vo
   const swap = { from: hiddenName(output, id), to: output };
   if ((await files.look(swap.from)) !== undefined) {
     // Fencing: every commit moves this directory, or moves a file from it or into it.
-    const to = (await isBetweenRenames(files, swap)) ? output : hiddenName(output, randomUUID());
+    const to = (await isBetweenRenames(files, swap)) ? output : hiddenName(output, randomUuid());
     await files.rename(swap.from, to);
     await files.sync?.([path.dirname(output)]);
     if (to !== output) await files.remove(to);

@@ -8,6 +8,7 @@
 // is stored only for the action.
 import { callWith } from "../../functions/calls/resolve-call.ts";
 import { constant } from "../../functions/term.ts";
+import { isUuid } from "../../functions/uuid.ts";
 import { RowKeys, type FactsOf } from "../order/row-keys.ts";
 import { columnsByStability } from "../order/tie-breakers.ts";
 import { isCorrelated } from "../../nodes/correlation.ts";
@@ -100,11 +101,27 @@ function keyed(node: ResolvedPlan, rowKeys: RowKeys, factsOf: FactsOf): Resolved
       ? [localVersionOf(input, factsOf), callWith("row_hash", [0, ...columnsByStability(input).stable])]
       : [];
   const salted = new Set([...ids].filter(isDraw).map(({ draw }) => draw));
-  const made = mapDraws(node, ({ name, draw }) =>
+  // Printing the doubles of `uuid()` and taking their digest would cost twenty times as much.
+  const withKeyedUuid = (one: Resolved): Resolved => {
+    const draw = isUuid(one) ? firstDrawIn(one) : undefined;
+    return draw === undefined ? one : callWith("keyed_uuid", [draw, ...keys, ...salt]);
+  };
+  const withIds = mapNode(
+    node,
+    (own) => own,
+    (expression) => (ids.size > 0 ? mapExpression(expression, withKeyedUuid) : expression),
+  );
+  const made = mapDraws(withIds, ({ name, draw }) =>
     callWith(`keyed_${name}`, [draw, ...keys, ...(salted.has(draw) ? salt : [])]),
   );
   if (made.kind !== "filter" && made.kind !== "sort") return { ...made, input: rows } as ResolvedPlan;
   return narrowed({ ...made, input: rows, schema: rows.schema }, node.schema);
+}
+
+function firstDrawIn(expression: Resolved): string | undefined {
+  let first: string | undefined;
+  walkExpression(expression, (one) => void (first ??= isDraw(one) ? one.draw : undefined));
+  return first;
 }
 
 function mapDraws(node: ResolvedPlan, change: (draw: Draw) => Resolved): ResolvedPlan {

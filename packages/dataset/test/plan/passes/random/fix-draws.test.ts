@@ -42,7 +42,11 @@ test.each(samples)("a frame keeps the random values of %s, and a new frame draws
 
 test("equal rows get different values, also after a step without an order", async () => {
   const equal = tutti.sparkSql`select 1 as id from range(400)`.exceptAll(tutti.sparkSql`select 2 as id`);
-  expect(await equal.select(expr("uuid()").as("key")).distinct().count()).toBe(400);
+  const ids = equal
+    .select(expr("uuid()").as("a"), expr("uuid()").as("b"))
+    .select(expr("explode(array(a, b))").as("key"));
+  const version4 = "key rlike '^[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}$'";
+  expect(await ids.filter(expr(version4)).distinct().count()).toBe(800);
 });
 
 test.each(["id", "filename"])(
