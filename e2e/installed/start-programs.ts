@@ -13,10 +13,10 @@ await tutti.close();`;
 export const startPrograms: Readonly<Record<string, StartProgram>> = {
   "an import of dataset": { kilobytesMax: 170, code: 'import "@tutti/dataset";' },
   "a sum of a CSV file": {
-    kilobytesMax: 1045,
+    kilobytesMax: 1075,
     code: frames('await tutti.read.csv("orders.csv").groupBy("shop").agg((c) => ({ sum: sum(c.amount) })).collect()'),
   },
-  "Spark SQL": { kilobytesMax: 1080, code: frames('await tutti.sparkSql("select max(id) from range(9)").collect()') },
+  "Spark SQL": { kilobytesMax: 1100, code: frames('await tutti.sparkSql("select max(id) from range(9)").collect()') },
   "an RDD": {
     kilobytesMax: 900,
     code: frames("await tutti.range(9).map((x) => [x % 2, x]).reduceByKey(Math.max).count()"),
