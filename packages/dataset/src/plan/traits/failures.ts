@@ -19,7 +19,7 @@ const infallible: ReadonlySet<string> = new Set(
   `eq ne lt le gt ge equal_null and or not in isnull isnotnull coalesce nullif substr substring count min max rank dense_rank row_number
   year month day upper lower trim length concat ltrim rtrim btrim replace contains startswith endswith find_in_set md5 sha1 nvl2 nanvl
   isnan nan_to_null nullifzero zeroifnull greatest least positive get_field struct named_struct array
-  row_hash packed_key keyed_rand keyed_randn`.split(/\s+/),
+  row_hash packed_key keyed_rand keyed_randn keyed_uuid`.split(/\s+/),
 );
 
 /** These fail only on overflow, or on an invalid pattern. */

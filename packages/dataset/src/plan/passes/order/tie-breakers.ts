@@ -103,6 +103,6 @@ function ownVariation(value: Resolved): number {
   const mayVary = (one: Resolved): boolean => one.kind === "window" || "plan" in one || isUserCall(one);
   if (someExpression(value, mayVary)) return variation.possible;
   // The query of a cache still has its draws, which get their keys when it is computed.
-  const isDrawn = (one: Resolved): boolean => isDraw(one) || (one.kind === "call" && one.name.startsWith("keyed_rand"));
+  const isDrawn = (one: Resolved): boolean => isDraw(one) || (one.kind === "call" && one.name.startsWith("keyed_"));
   return someExpression(value, isDrawn) ? variation.aggregated : variation.none;
 }
