@@ -14,8 +14,9 @@ const blocksOf = (language: string): string[] =>
 
 const python = fetchFromPypi("jupyter-client", ["jupyter_client==8.6.3"]);
 const project = createProject([...tarballs(), "deno@2.9.6", "@observablehq/plot@0.6.17", "linkedom@0.18.12"]);
-const env = { JUPYTER_DATA_DIR: path.join(project.folder, "jupyter"), DENO_NO_UPDATE_CHECK: "1" };
-project.run(["npx", "deno", "jupyter", "--install"], { env });
+// Deno installs its kernel below the home directory.
+const env = { HOME: project.folder, XDG_DATA_HOME: undefined, JUPYTER_DATA_DIR: undefined, DENO_NO_UPDATE_CHECK: "1" };
+project.run([path.join(project.folder, "node_modules/.bin/deno"), "jupyter", "--install"], { env });
 
 const markup = `tutti.createDataFrame([{ "<b>": "<img src=x>" }])`;
 project.write("cells.json", JSON.stringify([...blocksOf("js"), markup]));
