@@ -16,7 +16,7 @@ export function foldersOfPackage(name: string, url: string | undefined): readonl
 }
 
 function withSlashes(name: string): string {
-  return name.replaceAll(path.sep, "/");
+  return path.sep === "/" ? name : name.replaceAll(path.sep, "/");
 }
 
 /**
@@ -38,11 +38,11 @@ export function callSiteOutside(inside: readonly string[], framesMax: number): s
   const { stack = "" } = new Error("call site");
   Reflect.set(Error, "stackTraceLimit", stackTraceLimit);
   for (const line of stack.split("\n").slice(2)) {
+    const plain = withSlashes(line);
+    // Only the built package has the code of stdx in its own folder. Its source maps name the sources.
+    if (plain.includes("/stdx/src/") || inside.some((folder) => plain.includes(folder))) continue;
     const place = placeIn(line);
     if (place === undefined || place.startsWith("node:")) continue;
-    // Only the built package has the code of stdx in its own folder. Its source maps name the sources.
-    if (withSlashes(place).includes("/stdx/src/")) continue;
-    if (inside.some((folder) => withSlashes(place).startsWith(folder))) continue;
     return place.replace(/^file:\/\/(?:\/(?=[a-z]:\/))?/i, "");
   }
   return undefined;

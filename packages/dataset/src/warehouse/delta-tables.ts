@@ -79,7 +79,7 @@ export async function openDeltaToWrite(
 }
 
 export function queryOptionsOf({ signal, query }: CommandJob): QueryOptions {
-  return { signal, onProgress: (progress) => query.call.options.onProgress?.(progress) };
+  return { signal, onProgress: (progress) => query.onProgress?.(progress) };
 }
 
 export function needsDelta(statement: string, key: string): DatasetError {

@@ -59,6 +59,28 @@ describe.each([
   });
 });
 
+test("a union has the rows of its inputs, and each scan of a file has its own columns", async () => {
+  await using tutti = createContext();
+  const orders = tutti.read.csv(file);
+  const both = orders
+    .select("id")
+    .union(orders.select(col("qty").as("id")))
+    .agg(sum(col("id")));
+  const profile = (await both.explain({ analyze: true })).split("== Profile ==")[1];
+  expect(profile).toMatch(/^ *1,200 +[\d.]+ +Union$/m);
+  expect(profile).toMatch(/\] \(id\b[^]*\] \((?:id, )?qty/);
+  expect(profile).not.toMatch(/Execute|tutti:/);
+});
+
+test("an error of onProgress fails its query", async () => {
+  await using tutti = createContext();
+  const onProgress = (): never => {
+    throw new Error("no terminal");
+  };
+  const endless = tutti.rangeFrame(1e13).agg(sum(col("id").mod(7)));
+  await expect(endless.collect({ onProgress })).rejects.toThrow("onProgress has failed: no terminal");
+});
+
 test("a failed query keeps its plan, and the stack of its function", async () => {
   await using tutti = createContext();
   const events: object[] = [];

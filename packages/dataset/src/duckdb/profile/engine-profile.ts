@@ -37,8 +37,8 @@ export async function profileStatements(
   );
   rmSync(file, { force: true });
   connection.onStatementEnd = (sql) => {
-    // Statements such as SET have no profile.
-    if (!existsSync(file)) return;
+    // A statement that reads no rows has no profile.
+    if (!existsSync(file)) return onProfile({}, sql);
     const text = readFileSync(file, "utf8");
     rmSync(file);
     // A full disk cuts the file, and must not fail the query.

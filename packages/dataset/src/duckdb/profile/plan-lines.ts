@@ -49,6 +49,8 @@ export function planLinesOf({ operator = [] }: EngineProfile, names: PlanNames):
     { depth, text: cutLine(text), rowCount, ms },
     ...inputs.flatMap((input) => linesOf(input, depth + 1)),
   ];
+  if (operator.length === 0)
+    return [{ depth: 1, text: "No rows were read, because constants or statistics have the result" }];
   return operator.flatMap((root) => linesOf(convert(root, names), 1));
 }
 
@@ -68,14 +70,18 @@ function convert(operator: EngineOperator, names: PlanNames): Operator {
     withLabels(
       text
         .replaceAll(/\btutti_udf_\d+\b/g, (name) => names.functions.get(name) ?? name)
+        .replaceAll("count_star()", "count(*)")
         .replaceAll(/\btutti_(?:js_)?(?=\w+\()/g, "")
         .replaceAll(/'(?:[^']|'')*'|\b[cv]\d+\b/g, (name) => source?.columns[name] ?? name)
-        .replaceAll(/'(?:[^']|'')*'|#(\d+)\b/g, (whole, index?: string) => input?.columns[Number(index)] ?? whole),
+        .replaceAll(/'(?:[^']|'')*'|#(\d+)\b/g, (whole, index?: string) =>
+          index === undefined ? whole : (input?.columns[Number(index)] ?? `column ${Number(index) + 1}`),
+        ),
     );
   const named: Named = (key) => given(key).map(withNames);
   const own = { rowCount: operator.intermediate_rows ?? 0, ms: (operator.timing ?? 0) * 1000, inputs, source };
   if (type === "TABLE_SCAN") return { ...own, columns: named("Projections"), text: scanText(source, named) };
-  if (input !== undefined && type === "RESULT_COLLECTOR") return { ...input, ms: input.ms + own.ms };
+  if (input !== undefined && (type === "RESULT_COLLECTOR" || type === "EXECUTE"))
+    return { ...input, ms: input.ms + own.ms };
   if (input !== undefined && type === "PROJECTION") {
     const columns = named("Projections").map(columnName);
     const computed = given("Projections").filter(isComputed).map(withNames);
@@ -84,7 +90,7 @@ function convert(operator: EngineOperator, names: PlanNames): Operator {
     // The time of an operator that only passes its rows on goes to its input.
     return converts ? { ...own, columns, text: "Parse fields" } : { ...input, ms: input.ms + own.ms, columns };
   }
-  const rowCount = isSink(type) ? (input?.rowCount ?? 0) : own.rowCount;
+  const rowCount = passedRowCount(type, inputs) ?? own.rowCount;
   return { ...own, rowCount, columns: type === "FILTER" ? (input?.columns ?? []) : [], text: textOf(operator, named) };
 }
 
@@ -110,14 +116,23 @@ function sourceOf({ extra_info: info = {} }: EngineOperator, { sources }: PlanNa
 function scanText(source: PlanSource | undefined, named: Named): string {
   // The engine adds optional filters, and each task selects its own rows of a file.
   const filters = named("Filters").filter((one) => !/^optional: |\bfile_row_number [<>]/.test(one));
-  return `${source?.text}${filters.length === 0 ? "" : ` where ${filters.join(" AND ")}`}`;
+  // A plan may read other columns of the same files elsewhere.
+  const files = /^Scan (?:parquet|csv) \[.*\](?= \()/s.exec(source?.text ?? "")?.[0];
+  const columns = named("Projections").filter((name) => !/^(?:file_row_number|v\d+)$/.test(name));
+  return `${files === undefined ? source?.text : `${files} (${columns.join(", ")})`}${filters.length === 0 ? "" : ` where ${filters.join(" AND ")}`}`;
+}
+
+/** The engine counts no rows for these operators. undefined: it is another one. */
+function passedRowCount(type: string, inputs: readonly Operator[]): number | undefined {
+  if (type === "UNION") return inputs.reduce((sum, { rowCount }) => sum + rowCount, 0);
+  return type === "CTE" || isSink(type) ? inputs.at(-1)?.rowCount : undefined;
 }
 
 function isSink(type: string): boolean {
   return /COPY_TO_FILE|CREATE_TABLE_AS|INSERT/.test(type);
 }
 
-function textOf({ type }: EngineOperator, named: Named): string {
+function textOf({ type, extra_info: info }: EngineOperator, named: Named): string {
   const list = (key: string, before: string, separator: string = ", "): string =>
     named(key).length === 0 ? "" : before + named(key).join(separator);
   const title = type.charAt(0) + type.slice(1).toLowerCase().replaceAll("_", " ");
@@ -125,6 +140,12 @@ function textOf({ type }: EngineOperator, named: Named): string {
     return `Aggregate${list("Groups", " by ")}${list("Aggregates", ": ")}`;
   if (type.endsWith("JOIN"))
     return `${title}${list("Join Type", " ").toLowerCase()}${list("Conditions", " on ", " AND ")}${list("Condition", " on ")}`;
+  if (
+    type === "FILTER" &&
+    /^CASE .*'tutti:unreadable/s.test(list("Expression", "")) &&
+    !/\bc\d+_/.test(String(info?.["Expression"]))
+  )
+    return "Check the rows of the file";
   if (type === "TOP_N") return `Top${list("Top", " ")}${list("Order By", " by ")}`;
   if (type === "ORDER_BY") return `Sort${list("Order By", " ")}`;
   if (isSink(type)) return type.endsWith("COPY_TO_FILE") ? "Write rows" : "Keep rows";

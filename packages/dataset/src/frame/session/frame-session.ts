@@ -82,7 +82,7 @@ export function createFrameSession(host: FrameHost): FrameSession {
       return spools.add(content, options);
     },
     async prepare(query, resolved) {
-      const { scope, call } = query;
+      const { scope, onProgress } = query;
       // Tasks get rows in memory without a copy in the engine.
       const engine = await host.engine();
       const isHere = engine.embedded !== undefined && !host.isRemote();
@@ -90,7 +90,7 @@ export function createFrameSession(host: FrameHost): FrameSession {
       return {
         engine,
         plan,
-        run: { scope, onProgress: call.options.onProgress, local: rows.allOf(plan), keptRowCount },
+        run: { scope, onProgress, local: rows.allOf(plan), keptRowCount },
       };
     },
     needsPreparing(plan) {

@@ -1,5 +1,14 @@
 import { isMainThread } from "node:worker_threads";
-import { checkNumber, kinds, offAbort, onAbort, startDeadline, type WarningSink, withWarningSink } from "@tutti/stdx";
+import {
+  checkNumber,
+  kinds,
+  messageOf,
+  offAbort,
+  onAbort,
+  startDeadline,
+  type WarningSink,
+  withWarningSink,
+} from "@tutti/stdx";
 import { contextClosed, throwIfAborted } from "../../base/aborted.ts";
 import type { ContextWarnings } from "../../base/warnings/context-warnings.ts";
 import { DatasetError, invalidArgument } from "../../base/dataset-error.ts";
@@ -36,8 +45,10 @@ export class RunningQuery {
   /** While it is set, it gets the cancellation and the timeout, and `signal` does not abort for them. */
   onCancel: ((reason: unknown) => void) | undefined;
   readonly #warningSink: WarningSink | undefined;
-  /** The error of its first warning that the context fails on. */
-  #warningError: DatasetError | undefined;
+  /** The option `onProgress`. Its error fails the query, because a timer calls it. */
+  readonly onProgress: QueryOptions["onProgress"] | undefined;
+  /** The error of `onProgress`, or of the first warning that the context fails on. */
+  #ownError: DatasetError | undefined;
   readonly #parent: QueryScope;
   readonly #controller: AbortController = new AbortController();
   readonly #cancelDeadline: () => void;
@@ -51,7 +62,18 @@ export class RunningQuery {
     const { timeoutMs } = call.options;
     if (timeoutMs !== undefined) checkNumber("timeoutMs", timeoutMs, kinds.duration, invalidArgument);
     this.call = call;
-    this.#warningSink = warnings.sinkOfQuery((error) => this.#controller.abort((this.#warningError ??= error)));
+    this.#warningSink = warnings.sinkOfQuery((error) => this.#controller.abort((this.#ownError ??= error)));
+    const { onProgress } = call.options;
+    this.onProgress =
+      onProgress &&
+      ((progress) => {
+        try {
+          onProgress(progress);
+        } catch (cause) {
+          const error = new DatasetError("task-failed", `onProgress has failed: ${messageOf(cause)}`, { cause });
+          this.#controller.abort((this.#ownError ??= error));
+        }
+      });
     this.#parent = call.parent ?? QueryScope.ofCaller(call.options.signal);
     this.isNested = this.#parent.turns.includes(turn);
     this.signal = this.#controller.signal;
@@ -103,7 +125,7 @@ export class RunningQuery {
 
   /** Returns the error for the caller. Jobs and stores call every abort a cancellation, whatever its reason was. */
   errorOf(thrown: unknown): unknown {
-    if (this.#warningError !== undefined) return this.scope.changes.errorOf(this.#warningError);
+    if (this.#ownError !== undefined) return this.scope.changes.errorOf(this.#ownError);
     try {
       if (thrown === this.signal.reason || (thrown instanceof DatasetError && thrown.code === "canceled"))
         throwIfAborted(this.signal);

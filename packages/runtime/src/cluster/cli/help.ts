@@ -11,7 +11,7 @@ Commands:
   kill ID     Cancel a job.
   result ID   Wait for a detached job, and print its rows as JSON, one per line.
   forget ID   Delete the result of a detached job, or the receipt of a write.
-  history FILE --web host:port
+  history FILE [--web host:port]
               Serve the web page with every job of an event log.
 
 Options:

@@ -80,6 +80,8 @@ async function readHistory(path: string, file: number, signal: AbortSignal | und
     );
   }
   summary.interrupt();
+  // A master reports the streams of a lost driver, but a killed program cannot.
+  if (summary.cluster.program !== undefined) summary.streams.disconnectAll();
   const kept = new Map([...summary.jobs.all(), ...summary.work.all()].map((job) => [job.key, job]));
   for (const job of kept.values()) addEntry(job);
 

@@ -30,7 +30,7 @@ export class StreamSummaries {
     if (report.state !== "running") this.#trim(report.stream);
   }
 
-  /** Call this after an election. Each driver reports its streams to the new master itself. */
+  /** Call this after an election, or at the end of a log. Each driver reports its streams to the new master itself. */
   disconnectAll(): void {
     this.#trim(undefined);
     for (const [stream, one] of this.#streams)

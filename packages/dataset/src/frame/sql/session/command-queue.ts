@@ -70,7 +70,7 @@ export class CommandQueue {
       hasEnded: false,
     };
     const onProgress: QueryOptions["onProgress"] = (progress) =>
-      command.readers.forEach(({ call }) => call.options.onProgress?.(progress));
+      command.readers.forEach(({ onProgress }) => onProgress?.(progress));
     const run = async (): Promise<PlanNode> => {
       await this.waitFor(turn, command.controller.signal);
       const failure = earlier.find((one) => one.failure !== undefined)?.failure;
