@@ -25,6 +25,10 @@ export type Purpose = "constant" | "lazy" | "setting";
 const varies =
   /^(?:Date\.now|performance\.|Symbol$|process\.(?!env\b|std(?:out|err)\b))|[rR]andom|generateKey|\b(?:hostname|threadId)$/;
 
+/** Options and functions of packages that give a value a sequence of its own. A schema may have a field `seed`. */
+const hasSequence = /\brandomSeed\b|\buniqueId\)?\(/;
+const hasSeed = /\bseed\s*[:,}]/;
+
 /** Globals whose instances connect parts of the program. */
 const connects = /^(?:AbortController|BroadcastChannel|EventTarget|MessageChannel|SharedArrayBuffer|WeakRef)$/;
 
@@ -55,6 +59,8 @@ class Search {
   accepts(script: ScriptFacts, node: AnyNode, isRun: boolean): boolean {
     if (this.#seen.get(node) === true || this.#seen.get(node) === isRun) return true;
     this.#seen.set(node, isRun);
+    const text = script.source.slice(node.start, node.end);
+    if (hasSequence.test(text) || (this.#purpose === "setting" && hasSeed.test(text))) return false;
     if (isRun && !this.#acceptsSyntax(node)) return false;
     return mentionsWithin(script.names(), node).every((one) => {
       if (keepsState(one, node)) return false;

@@ -282,12 +282,19 @@ test("singletons, static counters, generators and settings in functions give the
     "node_modules/units/package.json": '{ "name": "units", "type": "module", "main": "index.js" }',
     "node_modules/units/index.js": `let size = 1; export const config = (to) => { size = to; };
       export class Meter { #zero = 0; measure = this.#of.bind(this); #of(x) { return this.#zero + x * size; } }`,
+    "node_modules/lodash/index.js":
+      "let idCounter = 0; exports.uniqueId = () => ++idCounter; exports.template = () => { let n = 0; return () => ++n; };",
+    "node_modules/mathjs/index.js": "exports.create = () => { let n = 0; return { random: () => ++n }; };",
     "node_modules/p-limit/index.js": "module.exports = () => (work) => work();",
     "node_modules/money/index.js": "exports.money = { digits: 1, set(digits) { this.digits = digits; } };",
   };
   const top = `import { config } from "units";
     import { Console } from "node:console";
+    import { template } from "lodash";
+    import { create } from "mathjs";
     config(10);
+    const math = create({}, { randomSeed: "a" });
+    const label = template("<%= _.uniqueId() %>");
     const out = new Console(process.stderr);
     class Own { static count = 0; id = Own.count++; }
     class Late { static count = 0; id = this.constructor.count++; }
@@ -351,6 +358,18 @@ test("singletons, static counters, generators and settings in functions give the
       direct,
       rejected,
     ],
+    "a limiter that a module exports": [
+      'import pLimit from "p-limit"; export const limit = pLimit(1);',
+      "return map((x) => m.limit(() => x));",
+      rejected,
+    ],
+    "the counter of a package under another name": [
+      'import { uniqueId as next } from "lodash"; export const f = () => next();',
+      direct,
+      rejected,
+    ],
+    "a tool with a seed": ["", "return map(() => math.random());", rejected],
+    "a template with a counter": ["", "return map(() => label());", rejected],
     "instances that the program has numbered": [
       rows,
       "const all = [new m.Row(), new Own(), new Own()]; return map((x) => all[x].id + Number(all[0] instanceof Own));",
