@@ -3,6 +3,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { codePoint } from "../../testkit/test/code-point.ts";
 import { FlatItems, flatten, Flattened, unflatten } from "../src/codec/flat-values.ts";
+import { move } from "../src/index.ts";
 import { AnswerBoard } from "../src/threads/answer-board.ts";
 
 const text = fc.oneof(
@@ -66,6 +67,27 @@ test("the items of a list arrive as each would alone, and one that is not flat l
   );
 });
 
+test("small buffers and their views arrive as after structuredClone, and a Buffer has memory of its own", () => {
+  const types = [Uint8Array, Int16Array, Float32Array, Float64Array, BigInt64Array];
+  const view = fc.record({ type: fc.constantFrom(...types), at: fc.nat(1), start: fc.nat(3), length: fc.nat(4) });
+  fc.assert(
+    fc.property(fc.uint8Array({ minLength: 128, maxLength: 128 }), fc.array(view), text, (bytes, views, beside) => {
+      const buffers = [bytes.slice(0, 64).buffer, bytes.slice(64).buffer];
+      const all = views.map(({ type, at, start, length }) => new type(buffers[at]!, 8 * start, length));
+      const pooled = Buffer.from(bytes);
+      const given = [pooled, beside, ...all, pooled, ...buffers, all[0]];
+      const copy = unflatten(structuredClone(flatten(given)!)) as typeof given;
+      const expected = structuredClone(given).map((one, at) => (given[at] === pooled ? pooled : one));
+      expect(copy).toStrictEqual(expected);
+      const sharingOf = (list: readonly unknown[]): unknown =>
+        list.map((one) => [list.indexOf(one), list.indexOf((one as Uint8Array | undefined)?.buffer ?? list)]);
+      expect(sharingOf(copy)).toEqual(sharingOf(given));
+      expect((copy[0] as Buffer).buffer.byteLength).toBe(128);
+    }),
+    { seed: 1, numRuns: scaled(40) },
+  );
+});
+
 test("shared objects and cycles stay", () => {
   const first = { next: {} };
   const second = { next: {} };
@@ -102,6 +124,12 @@ test("other values are left to the serializer", () => {
     Object.assign(new Date(), { name: 1 }),
     new Map(),
     Symbol.iterator,
+    new Uint8Array(1_000_000).subarray(0, 1),
+    new Uint8Array(new SharedArrayBuffer(1)),
+    new ArrayBuffer(1, { maxByteLength: 2 }),
+    new DataView(new ArrayBuffer(1)),
+    new (class extends Uint8Array {})(1),
+    move(new Uint8Array(1)),
     JSON.parse("[".repeat(200) + "]".repeat(200)),
   ];
   expect(others.map((value) => flatten({ value }))).toEqual(others.map(() => undefined));

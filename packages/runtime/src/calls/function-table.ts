@@ -3,13 +3,15 @@ import type { Logger } from "../logger.ts";
 import { encodeClosures, encodeNamed, readClosures, type SentClosures } from "../shipping/closure/capture/capture.ts";
 import type { ClosureGraph } from "../shipping/closure/graph/graph.ts";
 import { namedExportOf, type NamedExport } from "../shipping/closure/modules/export-of.ts";
-import { splitGraph, type CapturedValues } from "../shipping/closure/rebuild/template.ts";
+import { withInspection } from "../shipping/closure/graph/inspector-session.ts";
+import { splitGraph, withPassedVariables, type CapturedValues } from "../shipping/closure/rebuild/template.ts";
 import type { ExpectedState } from "../shipping/state/expected-state.ts";
 import { ModuleDataWatch } from "../shipping/state/module-data.ts";
 import type { StateWatch } from "../shipping/state/state-watch.ts";
 import type { AnyFunction } from "../core/job.ts";
 import type { CallLane } from "./call-lane.ts";
 import { InlineFunctions } from "./inline-functions.ts";
+import { PassedVariables, type PlacedFunction } from "./passed-variables.ts";
 
 /** Number of functions that workers keep. The oldest one is sent again when it is needed. */
 const keptFunctionsMax = 1000;
@@ -38,7 +40,7 @@ export interface FunctionTableOptions {
 
 /**
  * Captures functions for calls. A function that closes over nothing is captured once, and the code of a single call is
- * sent once.
+ * sent once. Its variables go as a graph, or like arguments if they are plain data.
  */
 export function createFunctionTable({
   watch,
@@ -50,7 +52,10 @@ export function createFunctionTable({
   const constants = new WeakMap<AnyFunction, SentFunction>();
   /** By content, because functions made in a loop are equal. */
   const kept = new Map<string, SentFunction>();
-  const inline = new InlineFunctions<SentFunction>();
+  const inline = new InlineFunctions<SentFunction | PlacedFunction<SentFunction>>();
+  const passed = new PassedVariables<SentFunction>();
+  /** The codes of `passed` that were offered to `inline`. */
+  const offered = new WeakSet<SentFunction>();
   const moduleData = new ModuleDataWatch(logger);
   let functionCount = 0;
 
@@ -67,36 +72,63 @@ export function createFunctionTable({
     return made;
   };
 
+  const keepTemplate = (read: ReturnType<typeof readClosures>, template: ClosureGraph): SentFunction => {
+    const content = JSON.stringify(template) + textOf(read.state.expected);
+    return { ...keep(content, () => encodeClosures({ ...read, graph: template })), state: read.state };
+  };
+
+  const capture = (fn: AnyFunction, submit: AnyFunction | undefined, itemCount: number): SentFunction => {
+    const isSingle = submit !== undefined;
+    const mayBeTemplate = hasTemplates && (isSingle || itemCount <= builtItemsMax);
+    const placed = mayBeTemplate ? passed.get(fn) : undefined;
+    const short = placed && (isSingle || placed.values.every(isShortScalar)) ? withValues(placed) : undefined;
+    if (short !== undefined) {
+      const isNew = isSingle && fn.name === "" && !offered.has(placed!.code);
+      if (isNew && passed.hasSameValues(fn)) inline.set(fn, submit, placed!);
+      if (isNew) offered.add(placed!.code);
+      return short;
+    }
+    const read = readClosures([fn], watch);
+    const { graph } = read;
+    if (read.isConstant) {
+      const captured = encodeClosures(read);
+      const sent = keep(Buffer.from(captured.bytes).toString("latin1"), () => captured);
+      constants.set(fn, sent);
+      if (isSingle) inline.set(fn, submit, sent);
+      return sent;
+    }
+    moduleData.note(read, isSingle);
+    const split = mayBeTemplate && (isSingle || hasOnlyScalars(graph)) ? splitGraph(graph) : undefined;
+    if (split === undefined) return { key: `function ${functionCount++}`, ...encodeClosures(read) };
+    passed.add(fn, read, (names) => keepTemplate(read, withPassedVariables(graph, names)));
+    return { ...keepTemplate(read, split.template), variables: split.variables };
+  };
+
   return {
     prepare(fn, submit, itemCount = Infinity) {
       const known = constants.get(fn) ?? (submit && inline.get(fn, submit));
+      const sent = known && ("copy" in known ? withValues(known) : known.state.isStale() ? undefined : known);
       // A function with a name can read the properties that it was given since.
-      if (known?.state.isStale() === false && Object.keys(fn).length === 0) return known;
+      if (sent !== undefined && Object.keys(fn).length === 0) return sent;
       const named = namedExportOf(fn);
-      if (named !== undefined) {
-        constants.set(fn, known ?? { key: `export ${functionCount++}`, ...encodeNamed(named), named });
-        return constants.get(fn)!;
-      }
-      const read = readClosures([fn], watch);
-      const { graph, state } = read;
-      if (read.isConstant) {
-        const captured = encodeClosures(read);
-        const sent = keep(Buffer.from(captured.bytes).toString("latin1"), () => captured);
-        constants.set(fn, sent);
-        if (submit !== undefined) inline.set(fn, submit, sent);
-        return sent;
-      }
-      moduleData.note(read, submit !== undefined);
-      const isBuiltForEachCall = submit !== undefined || (itemCount <= builtItemsMax && hasOnlyScalars(graph));
-      const { template, variables } = (hasTemplates && isBuiltForEachCall ? splitGraph(graph) : undefined) ?? {};
-      if (template === undefined) return { key: `function ${functionCount++}`, ...encodeClosures(read) };
-      const content = JSON.stringify(template) + textOf(state.expected);
-      return { ...keep(content, () => encodeClosures({ ...read, graph: template })), state, variables };
+      if (named === undefined) return withInspection(() => capture(fn, submit, itemCount));
+      if (!constants.has(fn)) constants.set(fn, { key: `export ${functionCount++}`, ...encodeNamed(named), named });
+      return constants.get(fn)!;
     },
     forget({ key, isConstant: isKept }) {
       if (!isKept) forgetKeys([key]);
     },
   };
+}
+
+/** undefined: the function must be captured again. */
+function withValues({ code, copy }: PlacedFunction<SentFunction>): SentFunction | undefined {
+  const variables = code.state.isStale() ? undefined : copy();
+  return variables && { ...code, variables };
+}
+
+function isShortScalar(value: unknown): boolean {
+  return typeof value === "string" ? value.length <= builtUnitsMax : Object(value) !== value;
 }
 
 /** True if the items of a map could share no object of the function, such as a memo, and its strings are short. */

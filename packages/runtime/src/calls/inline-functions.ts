@@ -20,7 +20,7 @@ interface Entry<Code> extends CallPlace {
 
 const textsMax = 1_000;
 
-/** The captured forms of constant functions that are written out in a call of `submit`. */
+/** The captured forms of functions that are written out in a call of `submit`, and that are the same each time. */
 export class InlineFunctions<Code> {
   readonly #byText = new Map<string, Entry<Code>[]>();
 

@@ -3,6 +3,7 @@
 // serializer does.
 import { types } from "node:util";
 import { packDate, unpackDate } from "@tutti/stdx";
+import { bufferKind, bytesOfText, createView, textOfBytes, viewKindOf } from "./flat-bytes.ts";
 
 /** A tag and an operand for each value, and the strings joined into parts. */
 export type FlatValue = readonly [numbers: ArrayLike<number>, ...texts: string[]];
@@ -21,6 +22,8 @@ const tags = {
   flattened: 10,
   items: 11,
   bigint: 12,
+  bytes: 13,
+  view: 14,
 } as const;
 
 /** A string that is cut from a part keeps that part alive. */
@@ -49,11 +52,18 @@ export class Flattened {
 }
 
 /**
- * Returns undefined for more than `countMax` values, and for a value with anything but primitives, dates, dense arrays
- * and plain objects. Others pass `checkTravels`.
+ * Returns undefined for more than `countMax` values, and for a value with anything but primitives, dates, small buffers
+ * and their views, dense arrays and plain objects. Others pass `checkTravels`.
  */
 export function flatten(value: unknown, countMax: number = Infinity, shapes?: WrittenShapes): FlatValue | undefined {
   const writer = new FlatWriter(shapes);
+  return writer.writeApart(value, countMax) ? writer.finish() : writer.release();
+}
+
+/** Like {@link flatten}, but it also returns undefined if `accepts` rejects an object. That precedes any read of it. */
+export function flattenIf(value: unknown, countMax: number, accepts: (part: object) => boolean): FlatValue | undefined {
+  const writer = new FlatWriter();
+  writer.accepts = accepts;
   return writer.writeApart(value, countMax) ? writer.finish() : writer.release();
 }
 
@@ -76,7 +86,11 @@ export class FlatItems {
 
   finish(): FlatValue {
     this.#writer.numbers[1] = this.#count;
-    return this.#writer.finish();
+    const flat = this.#writer.finish();
+    // V8 keeps a joined string as a tree until something reads it. For short strings, the tree is the larger form.
+    if (this.byteCount < 24 * flat[0].length)
+      for (let part = 1; part < flat.length; part += 1) Buffer.byteLength(flat[part] as string);
+    return flat;
   }
 
   discard(): void {
@@ -131,6 +145,7 @@ const searchedMax = 8;
 
 class FlatWriter {
   numbers: Float64Array;
+  accepts: ((part: object) => boolean) | undefined;
   #count = 0;
   readonly #texts: string[] = [];
   #text = "";
@@ -238,11 +253,33 @@ class FlatWriter {
     const earlier = this.#see(value);
     if (earlier >= 0) return this.#put(tags.earlier, earlier);
     if (types.isProxy(value) || Object.getOwnPropertySymbols(value).length > 0) return false;
+    if (this.accepts?.(value) === false) return false;
     const prototype: unknown = Object.getPrototypeOf(value);
     if (Array.isArray(value)) return prototype === Array.prototype && this.#writeArray(value, depth);
     if (prototype === Object.prototype) return this.#writeRecord(value as Readonly<Record<string, unknown>>, depth);
+    if (ArrayBuffer.isView(value)) return this.#writeView(value as NodeJS.TypedArray, depth);
+    if (types.isArrayBuffer(value)) return this.#writeBytes(value, 0, value.byteLength);
     const isDate = prototype === Date.prototype && types.isDate(value) && Object.keys(value).length === 0;
     return isDate && this.#put(tags.date, packDate(value));
+  }
+
+  #writeView(view: NodeJS.TypedArray, depth: number): boolean {
+    const kind = viewKindOf(view);
+    if (kind < 0) return false;
+    const { buffer, byteOffset, byteLength, length } = view;
+    // The rest of such a buffer is mostly a pool of other Buffers.
+    const isPart = kind === bufferKind && byteLength < buffer.byteLength;
+    this.#put(tags.view, kind);
+    this.#put(isPart ? 0 : byteOffset, length);
+    if (!isPart) return this.write(buffer, depth);
+    // The reader counts a buffer for it.
+    this.#see({});
+    return this.#writeBytes(buffer, byteOffset, byteLength);
+  }
+
+  #writeBytes(buffer: ArrayBufferLike, byteOffset: number, byteLength: number): boolean {
+    const text = (this.#partsLeft -= byteLength / 8) < 0 ? undefined : textOfBytes(buffer, byteOffset, byteLength);
+    return text !== undefined && this.#writeString(text, tags.bytes);
   }
 
   /** Returns the position of an object that has occurred before, or else -1. */
@@ -368,6 +405,10 @@ class FlatReader {
         return this.#objects[operand];
       case tags.flattened:
         return this.#readApart();
+      case tags.bytes:
+        return this.#add(bytesOfText(this.#readString(operand | 0)));
+      case tags.view:
+        return this.#readView(operand | 0);
       case tags.items:
         return this.#readItems(operand);
       case tags.bigint:
@@ -389,6 +430,13 @@ class FlatReader {
     this.#objects = objects;
     this.#shapes = shapes;
     return value;
+  }
+
+  #readView(kind: number): object {
+    const range = [this.#numbers[this.#position++]!, this.#numbers[this.#position++]!] as const;
+    // A view has its number before its buffer.
+    const id = this.#objects.push(range) - 1;
+    return (this.#objects[id] = createView(kind, this.read() as ArrayBuffer, range));
   }
 
   /** Reads values that each count their objects from 0. */

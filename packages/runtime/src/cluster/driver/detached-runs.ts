@@ -5,8 +5,10 @@ import type { NumberedJobs } from "../../executor/detached-name.ts";
 import type { Executor } from "../../executor/executor.ts";
 import type { JobResult, RunOptions } from "../../jobs/job-result.ts";
 import { RuntimeError } from "../../runtime-error.ts";
-import type { ThreadState } from "../../shipping/state/state-options.ts";
-import type { CapturedJob } from "../wire/captured-job.ts";
+import { captureForHash } from "../../shipping/closure/capture/capture.ts";
+import { needsFiles } from "../../shipping/project/project-snapshot.ts";
+import { hasState, type ThreadState } from "../../shipping/state/state-options.ts";
+import { closuresOf, type CapturedJob } from "../wire/captured-job.ts";
 import type { NameAnswer, NamedJob, NameQuestion } from "../wire/driver-messages.ts";
 import type { ProgramOptions } from "../wire/driver-program.ts";
 import type { DetachOptions } from "./driver-jobs.ts";
@@ -124,13 +126,19 @@ const unchecked = "whose functions and inputs are unknown; if they have changed,
 function workOf(job: JobGraph, { graph, code }: CapturedJob, identity: JobIdentity | undefined): string {
   const { facts, volatile, isWhole = false } = identity ?? {};
   if (isWhole) return digestOf(facts, { volatile }).hash;
-  const stages = graph.stages.map(({ label: _, ...stage }) => ({ ...stage, module: stage.module.specifier }));
-  const functions = code.map(({ closures, broadcasts, bundle }) => [
-    contentOfClosures(closures, broadcasts),
-    bundle !== undefined && "env" in bundle ? bundle.env : undefined,
+  const stages = graph.stages.map((stage) => ({ ...stage, label: undefined, module: stage.module.specifier }));
+  const captured = job.stages.map((stage) => captureForHash(closuresOf(stage)));
+  const hasFiles = needsFiles({
+    modules: captured.flatMap(({ modules }) => modules),
+    loaderUrls: [...captured.flatMap(({ loaderUrls }) => loaderUrls), ...job.stages.map(({ module }) => module.url)],
+  });
+  const functions = code.map(({ bundle }, at) => [
+    contentOfClosures(captured[at]!.bytes, captured[at]!.broadcasts),
+    // A bundle that only serves to import a function must not change the hash either.
+    bundle !== undefined && "env" in bundle && (hasFiles || hasState(bundle)) ? bundle.env : undefined,
   ]);
   // The bundle has the option `env`.
-  const values = job.stages.flatMap(({ closures }) => moduleValuesOf(closures, {}));
+  const values = captured.flatMap(({ live }) => moduleValuesOf(live, {}));
   return digestOf([facts, graph.name, stages, functions, ...values], { volatile }).hash;
 }
 

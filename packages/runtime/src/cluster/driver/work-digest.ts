@@ -6,7 +6,7 @@ import { packClasses } from "../../codec/pack-classes.ts";
 import type { AnyFunction } from "../../core/job.ts";
 import type { DetachedName, DigestOptions } from "../../executor/detached-name.ts";
 import { RuntimeError } from "../../runtime-error.ts";
-import { captureClosures } from "../../shipping/closure/capture/capture.ts";
+import { captureForHash } from "../../shipping/closure/capture/capture.ts";
 import type { GraphNode } from "../../shipping/closure/graph/graph.ts";
 import { decodeGraph } from "../../shipping/closure/graph/wire.ts";
 import type { ThreadState } from "../../shipping/state/state-options.ts";
@@ -77,8 +77,8 @@ export function digestOf(
 
   const describeFunction = (fn: AnyFunction): string => {
     try {
-      const { bytes, broadcasts } = captureClosures([fn]);
-      return `function${describe(contentOfClosures(bytes, broadcasts))}${describeAll(moduleValuesOf([fn], env))}`;
+      const { bytes, broadcasts, live } = captureForHash([fn]);
+      return `function${describe(contentOfClosures(bytes, broadcasts))}${describeAll(moduleValuesOf(live, env))}`;
     } catch (thrown) {
       if (!(thrown instanceof RuntimeError)) throw thrown;
       isPartial = true;

@@ -39,7 +39,7 @@ export function captureJob(job: JobGraph, { snapshot, packages, watch }: DriverP
 }
 
 /** The functions of a stage carry the guard against workers that know no registered classes, so it needs one. */
-function closuresOf({ closures }: Stage): readonly AnyFunction[] {
+export function closuresOf({ closures }: Stage): readonly AnyFunction[] {
   return closures.length === 0 && hasRegisteredClasses() ? [Object] : closures;
 }
 

@@ -148,6 +148,11 @@ export function needsOf(
   };
 }
 
+/** True if some functions import or read files of the project. */
+export function needsFiles({ modules, loaderUrls }: Imports): boolean {
+  return Object.values(needsOf(modules, loaderUrls, undefined)).flat().length > 0;
+}
+
 function joinNeeds(left: Needs, right: Needs): Needs {
   const join = (kind: keyof Needs): readonly string[] => [...new Set([...left[kind], ...right[kind]])];
   return { byPath: join("byPath"), byName: join("byName"), loaders: join("loaders"), importers: join("importers") };

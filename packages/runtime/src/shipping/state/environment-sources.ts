@@ -42,7 +42,7 @@ function isUpperCase(name: string): boolean {
 }
 
 /** Any other import may lead to code that reads the environment and is not analyzed, such as an installed package. */
-export const ignoresEnv: RegExp =
+const ignoresEnv =
   /^(?:node:)?(?:buffer|crypto|events|fs|fs\/promises|querystring|string_decoder|timers\/promises|url|zlib)$/;
 
 /** False if the text of a module proves that its functions do not read `process.env`. */

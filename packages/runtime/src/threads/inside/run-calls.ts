@@ -19,7 +19,7 @@ import { withBuffers } from "../../codec/keep-buffers.ts";
 import { portError } from "../../jobs/portable-error.ts";
 import { awakeRanMsMax, type ThreadChannel } from "../thread-channel.ts";
 import type { ThreadLink } from "../thread-link.ts";
-import type { CallsMessage, FromThread, SentCall, ToThread } from "../thread-messages.ts";
+import type { CallsMessage, FromThread, LastStarted, SentCall, ToThread } from "../thread-messages.ts";
 import type { SentAnswer } from "../../calls/call-notes.ts";
 import { begunBatchWord, functionsWord, type ThreadWords } from "../thread-words.ts";
 import { throwIfEnding } from "../user-addons.ts";
@@ -45,6 +45,8 @@ interface Batch {
   readonly isMeasured: boolean;
   /** Number of its positions. */
   readonly size: number;
+  /** undefined: the batch cannot shrink. */
+  readonly lastStarted: LastStarted | undefined;
   readonly aborts: CallAbort[];
   /** The present position. */
   index: number;
@@ -62,11 +64,18 @@ interface OpenCall {
   readonly make: MakeFunction | undefined;
   /** undefined: its function has loaded. */
   readonly failure: ReadyAnswer | undefined;
+  /** The position of the present item in its slice. */
+  offset: number;
   built: { readonly fn: (...all: readonly unknown[]) => unknown; readonly args: readonly unknown[] } | undefined;
 }
 
 /** A result with fewer values is not too deep for the parent's stack. */
 const shallowValuesMax = 500;
+
+/** Claims the next position. False: the parent has taken it back. */
+function mayStartNext({ lastStarted, index }: Batch): boolean {
+  return lastStarted === undefined || Atomics.compareExchange(lastStarted, 0, index, index + 1) >= 0;
+}
 
 function failed(thrown: unknown): ReadyAnswer {
   return { kind: "error", error: portError(thrown) };
@@ -103,31 +112,27 @@ export class CallRunner {
   }
 
   async run(message: CallsMessage): Promise<void> {
-    const { id, calls, resultBytesMax, usesBoard, lastStarted } = message;
+    const { id, calls, resultBytesMax } = message;
     // This precedes `throwIfEnding`, so the parent knows which batches of an ending thread will never start.
     Atomics.store(this.#words, begunBatchWord, id);
     const startedAtMs = performance.now();
-    const started = usesBoard ? this.#board.lastStarted : lastStarted;
     const seen = new Set<object>();
     let resultBytes = 0;
     const batch = this.#openBatch(message);
     for (const sent of calls) {
       let call: OpenCall;
       try {
-        call = { sent, make: await this.functions.get(sent.key), failure: undefined, built: undefined };
+        call = { sent, make: await this.functions.get(sent.key), failure: undefined, offset: 0, built: undefined };
       } catch (thrown) {
-        call = { sent, make: undefined, failure: failed(thrown), built: undefined };
+        call = { sent, make: undefined, failure: failed(thrown), offset: 0, built: undefined };
       }
-      for (let offset = 0; offset < (sent.slice?.count ?? 1); offset += 1, batch.index += 1) {
-        const { index } = batch;
-        const pending = call.failure ?? this.#answer(call, offset, batch);
-        // An `await` takes longer than a short item.
+      for (; call.offset < (sent.slice?.count ?? 1); call.offset += 1, batch.index += 1) {
+        const pending = call.failure ?? this.#answerWhileWritten(call, batch);
         const answer = pending instanceof Promise ? await pending : pending;
         if (resultBytesMax !== undefined && (answer.kind === "value" || answer.kind === "error"))
           resultBytes += estimateBytes(answer.kind === "value" ? answer.value : answer.error, seen);
-        const isLast = batch.isCut || index === batch.size - 1 || resultBytes > (resultBytesMax ?? Infinity);
-        if (isLast || (started && Atomics.compareExchange(started, 0, index, index + 1) < 0))
-          return this.#end(id, answer, performance.now() - startedAtMs);
+        const isLast = batch.isCut || batch.index === batch.size - 1 || resultBytes > (resultBytesMax ?? Infinity);
+        if (isLast || !mayStartNext(batch)) return this.#end(id, answer, performance.now() - startedAtMs);
         if (answer.kind === "written") continue;
         batch.boardSentCount = undefined;
         if (answer.kind === "flat") this.#channel.post([id, answer.flat, -1]);
@@ -136,7 +141,7 @@ export class CallRunner {
     }
   }
 
-  #openBatch({ id, calls, resultBytesMax, usesBoard }: CallsMessage): Batch {
+  #openBatch({ id, calls, resultBytesMax, usesBoard, lastStarted }: CallsMessage): Batch {
     const channel = this.#channel;
     const send = (note: CallNote): void => {
       batch.isCut ||= note.kind === "waiting";
@@ -150,6 +155,7 @@ export class CallRunner {
       send,
       isMeasured: resultBytesMax !== undefined,
       size: positionCountOf(calls),
+      lastStarted: usesBoard ? this.#board.lastStarted : lastStarted,
       aborts: [],
       index: 0,
       stop: undefined,
@@ -171,8 +177,19 @@ export class CallRunner {
     if (ranMs < awakeRanMsMax) this.#channel.shortWait.begin();
   }
 
+  /**
+   * Goes on to the next items of a slice while their answers go to the board. Returns the answer of the present one. An
+   * asynchronous function would take longer for a short item, and much longer to compile.
+   */
+  #answerWhileWritten(call: OpenCall, batch: Batch): ReadyAnswer | Promise<ReadyAnswer> {
+    for (const lastOffset = (call.sent.slice?.count ?? 1) - 1; ; call.offset += 1, batch.index += 1) {
+      const answer = this.#answer(call, batch);
+      if (answer !== written || call.offset === lastOffset || !mayStartNext(batch)) return answer;
+    }
+  }
+
   /** Runs a plain call or an item. Returns a promise only if the function does. */
-  #answer(call: OpenCall, offset: number, batch: Batch): ReadyAnswer | Promise<ReadyAnswer> {
+  #answer(call: OpenCall, batch: Batch): ReadyAnswer | Promise<ReadyAnswer> {
     try {
       throwIfEnding();
       this.aborts.poll();
@@ -188,7 +205,7 @@ export class CallRunner {
       let pending: Promise<unknown> | undefined;
       let result: unknown;
       try {
-        result = this.#call(call, offset, batch);
+        result = this.#call(call, batch);
         if (isThenable(result)) pending = Promise.resolve(result);
       } finally {
         if (pending === undefined) this.#leave(batch, recordRun);
@@ -199,8 +216,8 @@ export class CallRunner {
     }
   }
 
-  #call(call: OpenCall, offset: number, batch: Batch): unknown {
-    const { sent } = call;
+  #call(call: OpenCall, batch: Batch): unknown {
+    const { sent, offset } = call;
     const { fn, args } = (call.built ??= build(call, batch));
     const invoke = (): unknown =>
       sent.slice === undefined ? fn(...args) : fn(args[offset], sent.slice.index + offset);

@@ -20,8 +20,11 @@ export class SendingPlan {
   readonly #constants = new Map<unknown, OwnConstant>();
   readonly #triedConstants = new Set<unknown>();
   readonly #passed: readonly unknown[];
+  /** True if a function is imported only if it cannot be copied, and a thread creates no value. */
+  readonly prefersCopies: boolean;
 
-  constructor(functions: readonly AnyFunction[]) {
+  constructor(functions: readonly AnyFunction[], prefersCopies: boolean = false) {
+    this.prefersCopies = prefersCopies;
     this.#passed = functions.flatMap(lineageOf);
   }
 
@@ -43,7 +46,7 @@ export class SendingPlan {
 
   /** Returns the export under which a function is imported. undefined: it is copied. */
   exportOf(fn: AnyFunction): ImportedValue | undefined {
-    const exported = this.copies.has(fn) ? undefined : ownExportOf(fn);
+    const exported = this.copies.has(fn) || this.prefersCopies ? undefined : ownExportOf(fn);
     return exported !== undefined && this.isImported(fn, exported) ? exported : undefined;
   }
 
@@ -84,7 +87,7 @@ export class SendingPlan {
   }
 
   #createOneOf(way: readonly unknown[]): boolean {
-    const constant = findOwnConstant(way, this.#triedConstants);
+    const constant = this.prefersCopies ? undefined : findOwnConstant(way, this.#triedConstants);
     if (constant === undefined) return false;
     this.#triedConstants.add(constant.value);
     this.#constants.set(constant.value, constant);

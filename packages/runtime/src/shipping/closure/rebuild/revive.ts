@@ -51,7 +51,7 @@ export async function loadClosures(
   let isCompared = false;
   const build = (variables?: CapturedValues): readonly [readonly AnyFunction[], GraphReader] => {
     const reader = new GraphReader({
-      graph: variables ? joinGraph(graph, variables) : graph,
+      ...(variables ? joinGraph(graph, variables) : { graph }),
       namespaces,
       broadcasts,
       factories,
