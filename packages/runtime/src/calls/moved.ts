@@ -2,7 +2,7 @@ import { types } from "node:util";
 // `isMarkedAsUntransferable` is not imported by name, because Bun does not have it and would reject the whole package.
 import threads from "node:worker_threads";
 import { showValue } from "@tutti/stdx";
-import { markedBuffers } from "../codec/flat-bytes.ts";
+import { markForMove } from "../codec/flat-bytes.ts";
 import { kindOf, walkValue } from "../codec/value-kinds.ts";
 import { RuntimeError } from "../runtime-error.ts";
 
@@ -70,7 +70,7 @@ export function transfer<T extends object>(value: T, buffers: readonly Movable[]
 
 function mark<T extends object>(value: T, buffers: readonly Movable[]): T {
   registry.lists.set(value, buffers);
-  for (const one of buffers) markedBuffers.add(bufferOf(one));
+  for (const one of buffers) markForMove(bufferOf(one));
   registry.isUsed = true;
   return value;
 }

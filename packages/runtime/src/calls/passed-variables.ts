@@ -83,7 +83,7 @@ export class PassedVariables<Code> {
     const passed = variables.flatMap(({ name, isPassed }, at) => (isPassed ? [[name, at] as const] : []));
     const values = passed.map(([, at]) => valueOf(reading.captures[at]![1]));
     if (flattenIf(values, largeCountMin, isExact) === undefined) return;
-    // Whether a write is lost depends on the objects themselves.
+    // The check for lost writes depends on the objects themselves.
     if (capturedObjectsOf(live.graph.nodes).some(({ id }) => isChanged(live, id))) return;
     const code = codeOf(passed.map(([name]) => name));
     this.#places.set(root.place, { code, functionName: fn.name, variables, isExact, isReplaced: false });

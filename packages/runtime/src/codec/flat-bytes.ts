@@ -10,9 +10,14 @@ const bytesMax = 96 * 1024;
  * The buffers that were given to `move` or `transfer`, and so must not be copied. On the global object, because a
  * function in a thread may see another copy of this module than the thread itself.
  */
-export const markedBuffers: WeakSet<object> = ((globalThis as Record<symbol, WeakSet<object> | undefined>)[
+const markedBuffers: WeakSet<object> = ((globalThis as Record<symbol, WeakSet<object> | undefined>)[
   Symbol.for("tutti.markedBuffers")
 ] ??= new WeakSet());
+
+/** Keeps a buffer from being copied into a flat value. */
+export function markForMove(buffer: ArrayBuffer): void {
+  markedBuffers.add(buffer);
+}
 
 const viewPrototypes: readonly unknown[] = [Buffer, ...typedArrayClasses].map((type) => type.prototype as unknown);
 
