@@ -200,10 +200,10 @@ test("calls, maps and the calls of actors have spans, and a failed one has its c
   ]);
   expect(kept[0]?.attributes).toMatchObject({
     "tutti.items": 2,
-    "tutti.label": expect.stringMatching(/ at telemetry/),
+    "tutti.label": expect.stringMatching(/ at telemetry/) as string,
   });
   expect(kept[1]).toMatchObject({
-    status: { code: SpanStatusCode.ERROR, message: expect.stringContaining("JSON") },
+    status: { code: SpanStatusCode.ERROR, message: expect.stringContaining("JSON") as string },
     attributes: { "error.type": "task-failed" },
   });
   stop();

@@ -2,8 +2,19 @@ import { writeFileSync } from "node:fs";
 import path from "node:path";
 import type { JobEvents, QueryProfile } from "@tutti/runtime";
 import { scratchFolder } from "@tutti/testkit";
-import { describe, expect, test } from "vitest";
-import { col, createContext, struct, sum, t, udf, type Context, type QueryProgress } from "../../src/index.ts";
+import { describe, expect, test, vi } from "vitest";
+import {
+  col,
+  concat,
+  createContext,
+  lit,
+  struct,
+  sum,
+  t,
+  udf,
+  type Context,
+  type QueryProgress,
+} from "../../src/index.ts";
 import { stream } from "../../src/streaming/index.ts";
 
 const file = path.join(scratchFolder(), "orders.csv");
@@ -72,6 +83,16 @@ test("a union has the rows of its inputs, and each scan of a file has its own co
   expect(profile).not.toMatch(/Execute|tutti:/);
 });
 
+test("a profile masks logins, and a query runs without one if no directory can hold it", async () => {
+  await using tutti = createContext();
+  const address = lit(`https://reports:${"secret".repeat(20)}@example.org/`);
+  const frame = tutti.rangeFrame(3).select(concat(address, col("id").cast("string")).as("url"));
+  expect((await frame.explain({ analyze: true })).split("== Profile ==")[1]).not.toContain("secret");
+  vi.stubEnv("TMPDIR", path.join(file, "below a file"));
+  tutti.events.on("queryProfiled", () => undefined);
+  expect(await frame.collect()).toHaveLength(3);
+});
+
 test("an error of onProgress fails its query", async () => {
   await using tutti = createContext();
   const onProgress = (): never => {
@@ -124,7 +145,7 @@ test("a query in stages reports the share of its tasks, and no rows", async () =
     .select(slow(col("id")))
     .collect({ onProgress: (report) => reports.push(report) });
   const shares = reports.map(({ share }) => share);
-  expect(shares).toEqual(shares.toSorted());
+  expect(shares).toEqual(shares.toSorted((a, b) => a - b));
   expect(reports).toContainEqual({
     share: expect.toSatisfy((share) => share > 0 && share < 1),
     rowsDone: 0,
@@ -142,7 +163,7 @@ test("the tasks of an RDD count the rows that they read", async () => {
     .map((id) => ["guest", id] as const)
     .groupByKey({ partitionCount: 2 })
     .count();
-  expect(counts.map((one) => one.toSorted())).toEqual([
+  expect(counts.map((one) => one.toSorted((a, b) => a - b))).toEqual([
     [50, 50],
     [0, 100],
   ]);

@@ -40,7 +40,7 @@ const groups = tutti
   .map((id) => [id % 10 === 0 ? `customer ${id % 1000}` : "guest", id] as const)
   .groupByKey({ partitionCount: 4 })
   .mapPartitions(async function* (pairs) {
-    for await (const [customer, ids] of pairs) {
+    for (const [customer, ids] of pairs) {
       while (ids.length > 1000 && !existsSync(gate)) await delay(20);
       yield customer;
     }

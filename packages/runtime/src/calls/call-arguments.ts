@@ -82,6 +82,11 @@ export class CallArguments {
     return this.#count({ args, classes, flatArgs: undefined, transfers, isShared: shared !== undefined, ownBytes });
   }
 
+  /** True if the copies of all waiting calls take much memory. */
+  get areLarge(): boolean {
+    return this.#ownBytes > ownBytesMax;
+  }
+
   release({ ownBytes }: Pick<TakenArguments, "ownBytes">): void {
     this.#ownBytes -= ownBytes;
     if (this.#ownBytes === 0) this.#shared = undefined;

@@ -72,7 +72,7 @@ export function createSubmitter<Code>(
   const observe = (kind: "call" | "map", method: string, fn: unknown): ObservedWork | undefined =>
     loop.emitter.listenerCount("workStarted") === 0
       ? undefined
-      : new ObservedWork(loop.emitter, kind, workName(method, fn));
+      : new ObservedWork(loop.emitter, kind, workName(method, fn), method === "mapEach");
   const runMap = async (items: Items, fn: AnyFunction, mapOptions: MapOptions): Promise<unknown> => {
     const map = openMap(items, fn, mapOptions, true);
     try {

@@ -7,7 +7,7 @@ import type { CallEnd, LateCalls } from "./call-loop.ts";
 import { isThenable } from "./call-notes.ts";
 import { followSignals } from "./follow-signals.ts";
 import { errorOfItem } from "./item-error.ts";
-import { ItemSlice, SliceCutter } from "./item-slices.ts";
+import { ItemSlice, SliceCutter, SlicedCollection } from "./item-slices.ts";
 import { ReadAhead } from "./read-ahead.ts";
 import type { ItemOutcome, MapProgress } from "./submitter.ts";
 
@@ -189,7 +189,10 @@ class MapRun {
   };
 
   #isFull(): boolean {
-    return this.#inFlightCount + this.#lateCount >= (this.#plan.concurrency ?? this.#readAhead.count);
+    const { concurrency, items, arguments: copies } = this.#plan;
+    // The items of a sliced collection are copied already.
+    const isLarge = copies.areLarge && !(items instanceof SlicedCollection);
+    return this.#inFlightCount + this.#lateCount >= (concurrency ?? this.#readAhead[isLarge ? "countMin" : "count"]);
   }
 
   /** Ends the map if abandoned functions take all the room for another timeout. */

@@ -27,12 +27,21 @@ export class ObservedWork {
   readonly #workId: number = (workCount += 1);
   #counts: WorkCounts = { doneCount: 0, failedCount: 0 };
   #timer: NodeJS.Timeout | undefined;
+  #unstarted: Pick<JobEvents["workStarted"][0], "kind" | "name" | "label"> | undefined;
   #isEnded: boolean = false;
 
-  constructor(emitter: EventEmitter<JobEvents>, kind: WorkKind, name: string) {
+  /** `isLazy`: the work starts when its first value is asked for. */
+  constructor(emitter: EventEmitter<JobEvents>, kind: WorkKind, name: string, isLazy: boolean = false) {
     this.#emitter = emitter;
-    const label = labelAt(name, callSiteOutside(inside, framesMax));
-    emitter.emit("workStarted", { workId: this.#workId, kind, name, label, atMs: performance.now() });
+    this.#unstarted = { kind, name, label: labelAt(name, callSiteOutside(inside, framesMax)) };
+    if (!isLazy) this.#start();
+  }
+
+  #start(): void {
+    const about = this.#unstarted;
+    this.#unstarted = undefined;
+    if (about !== undefined)
+      this.#emitter.emit("workStarted", { workId: this.#workId, ...about, atMs: performance.now() });
   }
 
   /** Sets the counts that have changed. */
@@ -54,7 +63,7 @@ export class ObservedWork {
 
   /** Further calls do nothing. */
   end(failure?: { readonly error: unknown }): void {
-    if (this.#isEnded) return;
+    if (this.#isEnded || this.#unstarted !== undefined) return;
     this.#isEnded = true;
     clearTimeout(this.#timer);
     this.#emitter.emit("workFinished", {
@@ -87,11 +96,13 @@ export class ObservedWork {
     for (const name of ["next", "return", "throw"] as const) {
       const call = iterator[name]?.bind(iterator);
       if (call === undefined) continue;
-      iterator[name] = (value?: unknown) =>
-        call(value).then(
+      iterator[name] = (value?: unknown) => {
+        if (name === "next") this.#start();
+        return call(value).then(
           (step) => (step.done === true ? this.end() : this.count(failureOf?.(step.value)), step),
           (error: unknown) => (this.end({ error }), Promise.reject(error)),
         );
+      };
     }
     whenUnreachable(iterator, this.end.bind(this, undefined));
     return iterator as unknown as Values;

@@ -12,13 +12,15 @@ const aheadMs = 25;
 /** The number of items that a map without `concurrency` keeps in flight. It follows the pace of the map. */
 export class ReadAhead {
   count: number;
+  /** The limit while the copies of the items take much memory. */
+  readonly countMin: number;
   readonly #slotCount: number;
   #sinceMs = performance.now();
   #finishedCount = 0;
 
   constructor(slotCount: number) {
     this.#slotCount = slotCount;
-    this.count = slotCount * itemsMin;
+    this.count = this.countMin = slotCount * itemsMin;
   }
 
   /** Records that the caller has got the outcomes of some items. */
@@ -28,7 +30,7 @@ export class ReadAhead {
     const elapsedMs = nowMs - this.#sinceMs;
     if (this.#finishedCount < this.count && elapsedMs < aheadMs) return;
     const wanted = Math.min(Math.floor((this.#finishedCount * aheadMs) / elapsedMs), 2 * this.count);
-    this.count = Math.max(this.#slotCount * itemsMin, Math.min(this.#slotCount * itemsMax, wanted));
+    this.count = Math.max(this.countMin, Math.min(this.#slotCount * itemsMax, wanted));
     this.#sinceMs = nowMs;
     this.#finishedCount = 0;
   }

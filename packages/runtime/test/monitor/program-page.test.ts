@@ -31,7 +31,7 @@ function half(x: number): number {
 describe("the address", () => {
   test("is known at once, is on loopback, and is free again after close", async () => {
     const executor = createExecutor({ threads: 0, web });
-    expect(executor.webAddress).toEqual({ host: "127.0.0.1", port: expect.any(Number) });
+    expect(executor.webAddress).toEqual({ host: "127.0.0.1", port: expect.any(Number) as number });
     expect((await viewOf(executor)).program).toMatchObject({ pid: process.pid, slotCount: 1 });
     await executor.close();
     await expect(viewOf(executor)).rejects.toThrow("fetch failed");
@@ -151,4 +151,14 @@ test("an event log has the work of each run, also that which its close has ended
   expect(program?.pid).toBe(process.pid);
   expect(jobs.rows.map(({ state }) => state)).toEqual(["canceled", "failed", "canceled", "succeeded"]);
   expect(readFileSync(eventLog, "utf8").match(/programStarted/g)).toHaveLength(2);
+});
+
+test("the error of an item shows no login, and a mapEach that nobody reads is not listed", async () => {
+  await using pool = createPool({ threads: 0, web });
+  pool.mapEach([2], half);
+  const address = `https://reports:${"secret".repeat(20)}@example.org/`;
+  await pool.map([address], (text) => JSON.parse(text.slice(0, 1)) as unknown).catch(() => undefined);
+  const rows = await rowsOf(pool);
+  expect(rows).toEqual([[expect.stringMatching(/^map at/), "failed", "0 items", expect.stringContaining("example.org")]]);
+  expect(String(rows)).not.toContain("secret");
 });

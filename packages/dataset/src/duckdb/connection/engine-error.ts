@@ -78,5 +78,6 @@ const rules: readonly (readonly [RegExp, DatasetErrorCode, string?])[] = [
 
 /** Cuts off the SQL text that the engine appends, because it has our names instead of the user's. */
 function firstLines(message: string): string {
-  return (message.split(/\n\s*\nLINE \d+:/)[0] ?? message).trim();
+  // The columns of a profiled query have labels after their numbers.
+  return (message.split(/\n\s*\nLINE \d+:/)[0] ?? message).trim().replaceAll(/(?<=source column c\d+)_[\da-f]*\b/g, "");
 }

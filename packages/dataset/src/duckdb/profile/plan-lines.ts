@@ -56,7 +56,9 @@ export function planLinesOf({ operator = [] }: EngineProfile, names: PlanNames):
 
 /** Returns the text of an operator in one line of bounded length. */
 export function cutLine(text: string): string {
-  const line = hideSecrets(text.slice(0, 4 * textLengthMax)).replaceAll(/\s+/g, " ");
+  const line = hideSecrets(text)
+    .slice(0, 4 * textLengthMax)
+    .replaceAll(/\s+/g, " ");
   return line.length > textLengthMax ? `${line.slice(0, textLengthMax - 1)}…` : line;
 }
 
@@ -110,7 +112,11 @@ type Named = (key: string) => readonly string[];
 function sourceOf({ extra_info: info = {} }: EngineOperator, { sources }: PlanNames): PlanSource {
   const place = String(info["Filename(s)"] ?? info["Table"] ?? info["Function"] ?? "");
   const text = place === "TUTTI_LOCAL" ? "Rows of the program" : place === "RANGE" ? "Range" : `Scan ${place}`;
-  return sources.find(({ keys }) => keys.some((key) => place.includes(key))) ?? { keys: [], text, columns: {} };
+  // The name of one file may contain that of another.
+  const lengths = sources.map(({ keys }) =>
+    keys.reduce((most, key) => (place.includes(key) ? Math.max(most, key.length) : most), -1),
+  );
+  return sources[lengths.indexOf(Math.max(0, ...lengths))] ?? { keys: [], text, columns: {} };
 }
 
 function scanText(source: PlanSource | undefined, named: Named): string {

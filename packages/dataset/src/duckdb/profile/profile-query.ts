@@ -1,4 +1,5 @@
 import type { PlanLine } from "@tutti/runtime";
+import { warnLate } from "@tutti/stdx";
 import { planLinesMax, type QueryProfiler } from "../../base/queries/query-profiler.ts";
 import { openFragmentDirectory } from "../../files/fragment-directory.ts";
 import { nodeText } from "../../plan/nodes/explain-plan.ts";
@@ -22,7 +23,12 @@ export async function profileQuery(connection: EngineConnection, query: Profiled
   const { plan, scans, profiler } = query;
   profiler.setPlanned(plannedLines(plan));
   const sources = sourcesOf(plan, scans);
-  const directory = await openFragmentDirectory(query.spillDirectory);
+  const directory = await openFragmentDirectory(query.spillDirectory).catch((thrown: unknown) => {
+    // A query that needs no files must not fail because somebody watches it.
+    const remedy = "set spillDirectory or TMPDIR to a writable directory";
+    warnLate("TUTTI_OPERATION", `queries have no profiles (${(thrown as NodeJS.ErrnoException).code}); ${remedy}`);
+  });
+  if (directory === undefined) return;
   connection.onClose = () => directory.remove();
   await profileStatements(connection, directory.path, (profile, sql) => {
     if (!sql.includes(" AS labeled(")) return;

@@ -95,6 +95,8 @@ export class CallRunner {
   /** Functions of calls, by key. */
   readonly functions: Map<string, Promise<MakeFunction>> = new Map();
   readonly aborts: AbortReceiver;
+  /** True after an uncaught error. The parent fails the present call for it, so no further one may start. */
+  hasCrashed: boolean = false;
   readonly #channel: ThreadChannel<FromThread, ToThread>;
   readonly #words: ThreadWords;
   readonly #marker: RunningMarker;
@@ -113,6 +115,7 @@ export class CallRunner {
 
   async run(message: CallsMessage): Promise<void> {
     const { id, calls, resultBytesMax } = message;
+    if (this.hasCrashed) return;
     // This precedes `throwIfEnding`, so the parent knows which batches of an ending thread will never start.
     Atomics.store(this.#words, begunBatchWord, id);
     const startedAtMs = performance.now();
@@ -132,7 +135,7 @@ export class CallRunner {
         if (resultBytesMax !== undefined && (answer.kind === "value" || answer.kind === "error"))
           resultBytes += estimateBytes(answer.kind === "value" ? answer.value : answer.error, seen);
         const isLast = batch.isCut || batch.index === batch.size - 1 || resultBytes > (resultBytesMax ?? Infinity);
-        if (isLast || !mayStartNext(batch)) return this.#end(id, answer, performance.now() - startedAtMs);
+        if (isLast || this.hasCrashed || !mayStartNext(batch)) return this.#end(id, answer, performance.now() - startedAtMs);
         if (answer.kind === "written") continue;
         batch.boardSentCount = undefined;
         if (answer.kind === "flat") this.#channel.post([id, answer.flat, -1]);

@@ -63,6 +63,7 @@ threadValues.onCreate = () => post({ kind: "created" });
 threadValues.onWarning = (text) => warn({ driver: "", code: "TUTTI_PERFORMANCE", text });
 
 function crash(thrown: unknown): void {
+  calls.hasCrashed = true;
   post({ kind: "crashed", error: portError(thrown), wasEnding: Atomics.load(words, endingWord) === 1 });
 }
 
