@@ -65,7 +65,7 @@ describe.each([
     expect(await totals.collect()).toEqual(plain);
     expect(last?.functions).toMatchObject([{ name: "shouted", rowCount: 500 }]);
     expect(last?.plan).toContainEqual(
-      expect.objectContaining({ text: expect.stringMatching(/^Scan csv/), rowCount: 600 }),
+      expect.objectContaining({ text: expect.stringMatching(/^Scan csv/) as string, rowCount: 600 }),
     );
   });
 });
@@ -147,7 +147,7 @@ test("a query in stages reports the share of its tasks, and no rows", async () =
   const shares = reports.map(({ share }) => share);
   expect(shares).toEqual(shares.toSorted((a, b) => a - b));
   expect(reports).toContainEqual({
-    share: expect.toSatisfy((share) => share > 0 && share < 1),
+    share: expect.toSatisfy((share) => share > 0 && share < 1) as number,
     rowsDone: 0,
     rowsTotal: 0,
   });

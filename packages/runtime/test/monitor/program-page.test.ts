@@ -159,6 +159,8 @@ test("the error of an item shows no login, and a mapEach that nobody reads is no
   const address = `https://reports:${"secret".repeat(20)}@example.org/`;
   await pool.map([address], (text) => JSON.parse(text.slice(0, 1)) as unknown).catch(() => undefined);
   const rows = await rowsOf(pool);
-  expect(rows).toEqual([[expect.stringMatching(/^map at/), "failed", "0 items", expect.stringContaining("example.org")]]);
+  expect(rows).toEqual([
+    [expect.stringMatching(/^map at/), "failed", "0 items", expect.stringContaining("example.org")],
+  ]);
   expect(String(rows)).not.toContain("secret");
 });

@@ -135,7 +135,8 @@ export class CallRunner {
         if (resultBytesMax !== undefined && (answer.kind === "value" || answer.kind === "error"))
           resultBytes += estimateBytes(answer.kind === "value" ? answer.value : answer.error, seen);
         const isLast = batch.isCut || batch.index === batch.size - 1 || resultBytes > (resultBytesMax ?? Infinity);
-        if (isLast || this.hasCrashed || !mayStartNext(batch)) return this.#end(id, answer, performance.now() - startedAtMs);
+        if (isLast || this.hasCrashed || !mayStartNext(batch))
+          return this.#end(id, answer, performance.now() - startedAtMs);
         if (answer.kind === "written") continue;
         batch.boardSentCount = undefined;
         if (answer.kind === "flat") this.#channel.post([id, answer.flat, -1]);
