@@ -91,7 +91,7 @@ const hiddenState: readonly { pattern: RegExp; within: RegExp; except: readonly 
   {
     pattern: /\b(server|http)\.listen\(/gi,
     within: /^packages\/(?!testkit)/,
-    except: ["listen-on.ts", "local-socket.ts"],
+    except: ["listen-on.ts", "listen-at-once.ts", "local-socket.ts"],
     instead: "call listenOn, because workers of node:cluster would share the port",
   },
   {

@@ -1,4 +1,4 @@
-import { existsSync, rmSync } from "node:fs";
+import { existsSync, readFileSync, rmSync } from "node:fs";
 import { mkdir, mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
@@ -116,6 +116,14 @@ export async function openFragmentDirectory(parent?: string): Promise<FragmentDi
     removeFile: (name) => rm(name, { force: true }),
     remove: () => rm(made, { recursive: true, force: true }),
   };
+}
+
+/** Reads and removes a small temporary file. undefined: it does not exist. */
+export function takeTextFile(file: string): string | undefined {
+  if (!existsSync(file)) return undefined;
+  const text = readFileSync(file, "utf8");
+  rmSync(file);
+  return text;
 }
 
 /** Removes the directories of killed processes: the claimed ones at once, and others after a day. */

@@ -62,7 +62,10 @@ export interface QueryProgress {
   readonly share: number;
   /** `rowsDone` of `rowsTotal` rows have been read from files and tables. */
   readonly rowsDone: number;
-  /** The engine's estimate of all rows to read. 0: it is unknown, as for CSV, JSON, text and partitioned queries; use `share`. */
+  /**
+   * The engine's estimate of all rows to read. 0: it is unknown, as for CSV, JSON, text and partitioned queries; use
+   * `share`.
+   */
   readonly rowsTotal: number;
   /**
    * Set while files of other machines are copied to this one, before their rows are read, and while functions are

@@ -20,7 +20,7 @@ export interface FunctionTime {
   readonly ms: number;
 }
 
-/** Where the time of a query goes. */
+/** A query's time, divided among its operators and functions. */
 export interface QueryProfile {
   /** The tree of operators, each before its inputs. It has rows and times once the engine has finished a part. */
   readonly plan: readonly PlanLine[];

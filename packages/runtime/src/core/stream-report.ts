@@ -20,7 +20,7 @@ export interface StreamReport {
   readonly name?: string | undefined;
   /** The call that has started it, such as `writeTo at clicks.ts:12`. */
   readonly label?: string | undefined;
-  /** What it has done since `sinceMs`, in milliseconds since 1970, such as `writing`. undefined: nobody has asked. */
+  /** Its work since `sinceMs`, in milliseconds since 1970, such as `writing`. undefined: nobody has asked. */
   readonly phase?: { readonly name: string; readonly sinceMs: number } | undefined;
   /** Input that no finished batch has. undefined: it is unknown. */
   readonly lag?: number | undefined;

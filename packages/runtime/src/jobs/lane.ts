@@ -20,7 +20,7 @@ export interface AttemptOutput<Block> {
   readonly measures?: TaskMeasures;
 }
 
-/** Where an attempt runs. */
+/** The place where an attempt runs. */
 export interface AttemptPlace {
   readonly worker: string;
   /** True if an earlier master has started it. */

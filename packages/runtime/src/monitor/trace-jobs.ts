@@ -55,8 +55,8 @@ async function loadApi(): Promise<Api> {
 }
 
 /**
- * Open spans, by path: `7` for a job, `7.0` for a stage, `7.0.3.1` for an attempt, `q7` for a query, `w7` for a call. OpenTelemetry
- * takes the monotonic times of events as they are.
+ * Open spans, by path: `7` for a job, `7.0` for a stage, `7.0.3.1` for an attempt, `q7` for a query, `w7` for a call.
+ * OpenTelemetry takes the monotonic times of events as they are.
  */
 class JobSpans {
   readonly #api: Api;

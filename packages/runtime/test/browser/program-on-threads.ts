@@ -7,7 +7,7 @@ import path from "node:path";
 import { createInterface } from "node:readline";
 import { showHistory, type ClusterPage } from "./cluster-page.ts";
 
-const program = path.join(import.meta.dirname, "../../../dataset/test/monitor/report.ts");
+const program = path.join(import.meta.dirname, "../../../dataset/test/duckdb/profile/report.ts");
 
 /** Finds the faults of a program on threads from its page alone, and after its end from its event log. */
 export async function checkProgram(page: ClusterPage, storePicture: (name: string) => Promise<void>): Promise<void> {

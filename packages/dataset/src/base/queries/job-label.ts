@@ -13,8 +13,8 @@ const keptSites = new AsyncLocalStorage<string | undefined>();
 const framesMax = 64;
 
 /**
- * Names the jobs and queries that `run` starts, on the web page and in `tutti jobs`. Returns the result of `run`. Calls at the
- * same time keep their own names. Spark: `setJobDescription`.
+ * Names the jobs and queries that `run` starts, on the web page and in `tutti jobs`. Returns the result of `run`. Calls
+ * at the same time keep their own names. Spark: `setJobDescription`.
  *
  * ```ts
  * import { createContext, withJobName } from "@tutti/dataset";

@@ -1,6 +1,6 @@
-import { existsSync, readFileSync, rmSync } from "node:fs";
 import path from "node:path";
 import type { TaskMeter } from "@tutti/runtime";
+import { takeTextFile } from "../../files/fragment-directory.ts";
 import { sqlText } from "../../plan/functions/sql-type.ts";
 import type { EngineConnection } from "../connection/engine-connection.ts";
 
@@ -35,12 +35,11 @@ export async function profileStatements(
   await connection.run(
     `SET tracked_metrics = ['operator.*', 'io.*', 'system.*']; SET profiling_output = ${sqlText(file)}; SET enable_profiling = 'json'`,
   );
-  rmSync(file, { force: true });
+  takeTextFile(file);
   connection.onStatementEnd = (sql) => {
+    const text = takeTextFile(file);
     // A statement that reads no rows has no profile.
-    if (!existsSync(file)) return onProfile({}, sql);
-    const text = readFileSync(file, "utf8");
-    rmSync(file);
+    if (text === undefined) return onProfile({}, sql);
     // A full disk cuts the file, and must not fail the query.
     if (text.trimEnd().endsWith("\n}")) onProfile(JSON.parse(text) as EngineProfile, sql);
   };

@@ -18,6 +18,7 @@ const copied = [
   "packages/dataset/test/spark/javascript/{*.on-spark,udf-programs,process-tree}.ts",
   // The models of the RDD operations compare keys with these.
   "packages/dataset/src/rdd/{key,shuffle/sort-order}.ts",
+  "packages/stdx/src/days.ts",
 ];
 
 /** Copies the tests into a project, where they import the installed packages instead of the sources. */
@@ -25,7 +26,8 @@ export function copyTests(project: Project): void {
   for (const file of globSync(copied, { cwd: root })) {
     const text = readFileSync(path.join(root, file), "utf8")
       .replaceAll(/"[./]+\/src(\/\w+)?\/index\.ts"/g, `"@tutti/${file.split("/")[1]}$1"`)
-      .replace(/[./]+\/base\/dataset-error\.ts/, "@tutti/dataset");
+      .replace(/[./]+\/base\/dataset-error\.ts/, "@tutti/dataset")
+      .replace('{ copyDate } from "@tutti/stdx"', '{ copyDate } from "../../../stdx/src/days.ts"');
     project.write(file, text);
   }
   const test = {

@@ -5,8 +5,8 @@ import path from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as delay } from "node:timers/promises";
 import { createExecutor } from "@tutti/runtime";
-import { col, createContext, struct, sum, t, udf, withJobName } from "../../src/index.ts";
-import { stream } from "../../src/streaming/index.ts";
+import { col, createContext, struct, sum, t, udf, withJobName } from "../../../src/index.ts";
+import { stream } from "../../../src/streaming/index.ts";
 
 const executor = createExecutor({ threads: 2, web: { port: 0 }, eventLog: "events.jsonl" });
 const tutti = createContext({ executor });

@@ -14,8 +14,8 @@ import {
   udf,
   type Context,
   type QueryProgress,
-} from "../../src/index.ts";
-import { stream } from "../../src/streaming/index.ts";
+} from "../../../src/index.ts";
+import { stream } from "../../../src/streaming/index.ts";
 
 const file = path.join(scratchFolder(), "orders.csv");
 writeFileSync(
