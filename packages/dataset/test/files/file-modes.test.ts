@@ -1,5 +1,6 @@
 import { chmodSync, mkdirSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { pathToFileURL } from "node:url";
 import { describe, expect, test } from "vitest";
 import { openWithFolder } from "../open-with-folder.ts";
 import { struct, t } from "../../src/index.ts";
@@ -41,6 +42,11 @@ describe.skipIf(process.platform === "win32")("modes", () => {
     mkdirSync(path.join(directory, "usual"));
     await numbers.saveAsObjectFile(path.join(directory, "saved"));
     expect([modeOf(directory, "cut"), modeOf(directory, "saved")]).toEqual(["700", modeOf(directory, "usual")]);
+  });
+
+  test("the checkpoint of an RDD is private if a URL names its folder", async () => {
+    await tutti.parallelize([1]).checkpoint(pathToFileURL(path.join(directory, "by-url")).href);
+    expect(modeOf(directory, "by-url")).toBe("700");
   });
 
   test("the checkpoint of a stream is private", async () => {

@@ -453,7 +453,7 @@ export class ActionsHandle extends PairTransformationsHandle {
     const save = async (scope: QueryScope, onWritten?: (saved: SavedFiles) => void): Promise<SavedFiles> => {
       const output = withLocator(this.host.locator, () => locate(directory, options?.signal));
       const write = async (pending: string) => {
-        if (isPrivate) await makePrivate({ files: output.files, path: pending });
+        if (isPrivate) await makePrivate(withLocator(this.host.locator, () => locate(pending)));
         const { addNotes, ...made } = await run(pending, scope);
         const onAccepted = (): void => (addNotes?.(), onWritten?.(made.saved));
         if (marker === undefined) return { ...made, onAccepted };
