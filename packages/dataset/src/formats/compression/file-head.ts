@@ -20,13 +20,24 @@ export async function readHead(path: string, bytesMax: number, open?: OpenFile):
 /** The flags for text, for a checksum of the header, and for a comment (RFC 1952, 2.3.1). */
 const rareGzipFlags = 0x01 | 0x02 | 0x10;
 
-/** True for a gzip file with a valid header that the engine rejects. */
-export async function hasRareGzipHeader(path: string, open: OpenFile = openReader): Promise<boolean> {
+/** The engine takes this many zero bytes at the end for a further header. The empty last member of bgzip has nine. */
+const gzipHeaderBytes = 10;
+
+/**
+ * True for a valid gzip file that the engine rejects, because of its header or its padding. `bytes` is its size.
+ * undefined: its end would cost a request, so only the header counts.
+ */
+export async function isRareGzip(
+  path: string,
+  { bytes, open = openReader }: { readonly bytes: number | undefined; readonly open: OpenFile | undefined },
+): Promise<boolean> {
   if (compressionOf(path) !== "gz") return false;
   const file = await open(path);
   try {
     const [flags = 0] = await file.read(3, 1);
-    return (flags & rareGzipFlags) !== 0;
+    if ((flags & rareGzipFlags) !== 0) return true;
+    if (bytes === undefined || bytes < gzipHeaderBytes) return false;
+    return (await file.read(bytes - gzipHeaderBytes, gzipHeaderBytes)).every((byte) => byte === 0);
   } finally {
     await file.close();
   }

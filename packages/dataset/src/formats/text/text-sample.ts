@@ -3,7 +3,7 @@ import { plainName } from "../../files/location.ts";
 import { chunkBytes, readRange } from "../../files/read-file.ts";
 import type { RemoteCopy } from "../../files/remote-copies.ts";
 import { isCompressed } from "../compression/decompressed.ts";
-import { hasRareGzipHeader, readHead } from "../compression/file-head.ts";
+import { isRareGzip, readHead } from "../compression/file-head.ts";
 import { otherFormatError } from "../file-signature.ts";
 import { createDecoder, encodingOfFile } from "./text-encoding.ts";
 import { reportLoss } from "../../base/warnings/report-loss.ts";
@@ -37,7 +37,7 @@ interface SampledFile {
 }
 
 export async function readSample(
-  { path, remote }: SampledFile,
+  { path, bytes: fileBytes, remote }: SampledFile,
   { bytesMax, encoding, signal, isTolerant = false }: SampleOptions,
 ): Promise<TextSample> {
   // One request instead of one for each chunk.
@@ -56,7 +56,8 @@ export async function readSample(
     used === "utf-8" && isAscii(bytes)
       ? bytes.toString("latin1")
       : createDecoder(path, used, { isTolerant: isDamage }).decode(bytes, reachesEnd);
-  const needsCopy = used !== "utf-8" || (await hasRareGzipHeader(path, open));
+  const hasEnd = remote === undefined || fileBytes <= end;
+  const needsCopy = used !== "utf-8" || (await isRareGzip(path, { bytes: hasEnd ? fileBytes : undefined, open }));
   return { text, reachesEnd, encoding: used, isMarked: markBytes > 0, needsCopy };
 }
 

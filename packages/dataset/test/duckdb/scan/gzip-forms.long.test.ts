@@ -16,15 +16,16 @@ test.each([1, 512, 3_000_000])("a gzip member after %i zero bytes fails the read
   await expect(tutti.textFile(file).count()).rejects.toThrow("data follows the zero bytes");
 });
 
-test.each([512, 3_000_000])(
-  "%i zero bytes at the end of a gzip file are padding, which only the engine rejects",
-  async (count) => {
-    const file = path.join(directory, `padded-${count}.csv.gz`);
-    await writeFile(file, Buffer.concat([first, gzipSync("2,y\n"), Buffer.alloc(count)]));
-    expect(await tutti.textFile(file).count()).toBe(2002);
-    await expect(tutti.read.csv(file).count()).rejects.toThrow("[unreadable]");
-  },
-);
+test.each([9, 10, 3_000_000])("%i zero bytes at the end of a gzip file are padding", async (count) => {
+  const file = path.join(directory, `padded-${count}.csv.gz`);
+  await writeFile(file, Buffer.concat([first, gzipSync("2,y\n"), Buffer.alloc(count)]));
+  expect(await tutti.textFile(file).count()).toBe(2002);
+  expect(await tutti.read.csv(file).count()).toBe(2001);
+  expect(await tutti.read.text(file).count()).toBe(2002);
+  const json = path.join(directory, `padded-${count}.json.gz`);
+  await writeFile(json, Buffer.concat([gzipSync('{"v":"x"}\n'), Buffer.alloc(count)]));
+  expect(await tutti.read.json(json).collect()).toEqual([{ v: "x" }]);
+});
 
 test("other data after zero bytes fails the read, until the file is cut where the error says", async () => {
   const file = path.join(directory, "signed.csv.gz");
