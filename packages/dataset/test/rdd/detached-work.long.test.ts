@@ -216,6 +216,37 @@ test("a run after a closed one computes again, and repeats other writes than an 
   expect(await ids()).toEqual([0, 1]);
 });
 
+test("closed runs leave only the receipts of keys, and of appends that no overwrite has replaced", async () => {
+  const { directory, out, run } = open("close");
+  const receiptCount = async (): Promise<number> => {
+    await using driver = await cluster.comeBack();
+    return (await driver.detachedAs(directory).detached!.receipts()).size;
+  };
+  for (const hour of [1, 2, 3])
+    await run(async (tutti) => {
+      await tutti.rangeFrame(hour).write.json(`${directory}/hour-${hour}`);
+      await tutti.rangeFrame(hour).write.mode("overwrite").json(out);
+      await append(tutti, out, hour);
+      await tutti.withWriteKey("once", () => append(tutti, `${directory}/keyed`, hour));
+    });
+  await cluster.replaceMaster();
+  expect(await receiptCount()).toBe(2);
+  await expect(run((tutti) => append(tutti, out, 3))).rejects.toThrow("equal append");
+});
+
+test("a name with 50,000 receipts rejects further writes, and still skips those that it knows", async () => {
+  const { directory, out, run, ids } = open();
+  const save = (key: string) => run((tutti) => tutti.withWriteKey(key, () => append(tutti, out, 1)));
+  await save("a");
+  const driver = await cluster.comeBack();
+  const name = crashing(driver.detachedAs(directory)).detached!;
+  const changes = Array.from({ length: 49_999 }, (_, id) => ({ id: `w${id}`, expected: undefined, receipt: "" }));
+  for (let first = 0; first < changes.length; first += 5000) await name.store(changes.slice(first, first + 5000));
+  await save("a");
+  await expect(save("b")).rejects.toThrow(/50000 receipts.*new name/);
+  expect(await ids()).toEqual([1]);
+});
+
 test("a driver that takes a name again begins the next run", async () => {
   await using driver = await cluster.comeBack();
   const draw = async (): Promise<number> => {

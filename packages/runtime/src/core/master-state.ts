@@ -25,12 +25,12 @@ export type MasterRecord =
   | { readonly kind: "forgotten"; readonly job: string }
   /** Replaces the receipt of an ended job. Only release 0.1.10 writes it. */
   | { readonly kind: "receipt"; readonly job: string; readonly receipt: string }
-  /** A detached program has used its name, and has replaced these receipts. */
+  /** A detached program has used its name, and has replaced these receipts. null frees an id. */
   | {
       readonly kind: "name";
       readonly name: string;
       readonly atMs: number;
-      readonly receipts: readonly (readonly [id: string, receipt: string])[];
+      readonly receipts: readonly (readonly [id: string, receipt: string | null])[];
     }
   | { readonly kind: "nameExpired"; readonly name: string }
   /** Outputs that outlive their job. */
@@ -199,7 +199,10 @@ export function createMasterState(): { readonly state: MasterState; readonly app
         }
         case "name": {
           const receipts = names.get(record.name)?.receipts ?? new Map<string, string>();
-          for (const [id, receipt] of record.receipts) receipts.set(id, receipt);
+          for (const [id, receipt] of record.receipts) {
+            if (receipt === null) receipts.delete(id);
+            else receipts.set(id, receipt);
+          }
           names.set(record.name, { usedAtMs: record.atMs, receipts });
           break;
         }

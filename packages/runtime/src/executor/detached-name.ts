@@ -8,7 +8,8 @@ import type { JobResult, RunOptions } from "../jobs/job-result.ts";
 export interface ReceiptChange {
   readonly id: string;
   readonly expected: string | undefined;
-  readonly receipt: string;
+  /** null: the id counts as unused again. */
+  readonly receipt: string | null;
 }
 
 /** @internal */

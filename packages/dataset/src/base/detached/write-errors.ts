@@ -35,6 +35,14 @@ export function closedError(earlier: EarlierWrite): DatasetError {
   );
 }
 
+export function fullError(name: string, receiptsMax: number): DatasetError {
+  return new DatasetError(
+    "write-failed",
+    `nothing was written: detachedAs(${JSON.stringify(name)}) has ${receiptsMax} receipts of writes, which is the limit of a name. ` +
+      "Continue under a new name, such as one with the month in it, and leave out the writes that are done",
+  );
+}
+
 export function unknownError(earlier: EarlierWrite): DatasetError {
   const { id, receipt } = earlier;
   const state = receipt.isCommitted

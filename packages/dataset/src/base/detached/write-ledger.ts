@@ -4,6 +4,9 @@
 // 1. If its run has closed its driver, an equal append fails. All other writes run.
 // 2. If its run has crashed, the nth write to the output must be the same work, and is then skipped.
 // 3. If it has a key, the write with that key is skipped, whatever its work.
+//
+// So a run that closes frees the receipts that rules 1 and 3 do not need. The others live as long as the name, because
+// a forgotten one would let its write run twice.
 import { createHash, randomUUID } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
 import { createMutex } from "@tutti/stdx";
@@ -15,9 +18,12 @@ import { Work, type Confirmation, type DetachedWrite } from "./detached-write.ts
 import { NumberedWrites } from "./numbered-writes.ts";
 import { inWrite, type Evidence, type OpenWrite, type WriteResult } from "./open-write.ts";
 import { identifyInputs, supersedes, touches, type Receipt, type WriteIdentity, changedInputs } from "./receipts.ts";
-import { differsError, rewrittenError, unknownError, closedError } from "./write-errors.ts";
+import { closedError, differsError, fullError, rewrittenError, unknownError } from "./write-errors.ts";
 
 type Entry = readonly [id: string, receipt: Receipt];
+
+/** `deleted` keeps the id in use, so that no restart takes the job of its write again. `freed` does not. */
+type Change = readonly [id: string, receipt: Receipt | "deleted" | "freed"];
 
 interface RunningWrite {
   readonly key: string | undefined;
@@ -38,6 +44,9 @@ const othersWaitMsMax = 30_000;
 /** The receipts that change together must fit into a record of the masters' log. */
 const storedLengthMax = 100_000;
 
+/** Masters keep the receipts of a name in memory, and each run reads all of them. */
+const receiptsMax = 50_000;
+
 /** The writes of one run of a detached program, and the receipts of its earlier runs. */
 export class WriteLedger {
   readonly #program: DetachedProgram;
@@ -51,7 +60,8 @@ export class WriteLedger {
   readonly #closed: Map<string, Receipt> = new Map();
   /** The receipts of the writes that this run has skipped or committed. */
   readonly #done: Map<string, Receipt> = new Map();
-
+  /** The work of this run's appends. */
+  readonly #appends: Set<string> = new Set();
   readonly #running: Map<DetachedWrite, RunningWrite> = new Map();
 
   /** The ids of the writes that this run has skipped or started. */
@@ -155,7 +165,7 @@ export class WriteLedger {
       open.result = await inWrite({ write: open, isNested: false }, run);
     } catch (thrown) {
       if (!write.scope.changes.maybeApplied) {
-        if (evidence !== undefined) await this.#store([[id, undefined]]).catch(() => undefined);
+        if (evidence !== undefined) await this.#store([[id, "deleted"]]).catch(() => undefined);
         this.#taken.delete(id);
       } else if (key !== undefined && evidence !== undefined) this.#unmet.set(id, receiptOf(false));
       throw thrown;
@@ -211,6 +221,7 @@ export class WriteLedger {
     const isMissing = (await write.exists?.()) === false;
     // A program may remove its output before it writes it again.
     if (isMissing && write.effect !== "removes") await this.#delete(this.#earlierOf(write.output));
+    if (write.isAppend) this.#appends.add(identity.work);
     const keyId = key === undefined ? undefined : idOf([name, key]);
     const found =
       keyId === undefined ? await this.#findByPosition(write, identity) : await this.#findByKey(write, keyId);
@@ -219,6 +230,7 @@ export class WriteLedger {
     if (id !== undefined && receipt !== undefined)
       return { fails: rewrittenError({ name, id, receipt }, write.output) };
     if (keyId === undefined && write.isAppend && !isMissing) await this.#checkClosed(write, identity);
+    if (this.#stored.size >= receiptsMax) throw fullError(name, receiptsMax);
     return { id: keyId ?? this.#takeId(identity), isCreation: isMissing };
   }
 
@@ -233,9 +245,7 @@ export class WriteLedger {
         changedInputs(receipt, identity).length > 0
       )
         continue;
-      const isReplaced = [...this.#closed.values(), ...this.#done.values()].some(
-        (one) => isWhole(one) && supersedes(one, receipt),
-      );
+      const isReplaced = [...this.#done.values()].some((one) => isWhole(one) && supersedes(one, receipt));
       if (!isReplaced && (await write.confirm(evidence)) !== "cleared")
         throw closedError({ name: this.#program.name.name, id, receipt });
     }
@@ -282,19 +292,39 @@ export class WriteLedger {
     return end < 0 ? all : all.slice(0, Math.max(1, end));
   }
 
-  /** Marks the receipts of this run as those of a closed one. */
   async #close(): Promise<void> {
     if (this.#isStuck) return;
-    let entries: Entry[] = [];
+    let changes: Change[] = [];
     let length = 0;
-    for (const [id, receipt] of this.#done) {
-      entries.push([id, { ...receipt, isCommitted: true, isClosed: true }]);
-      length += this.#stored.get(id)?.length ?? 0;
+    for (const change of this.#changesAtClose()) {
+      const [id] = change;
+      changes.push(change);
+      length += id.length + (this.#stored.get(id)?.length ?? 0);
       if (length < storedLengthMax) continue;
-      await this.#store(entries);
-      [entries, length] = [[], 0];
+      await this.#store(changes);
+      [changes, length] = [[], 0];
     }
-    if (entries.length > 0) await this.#store(entries);
+    if (changes.length > 0) await this.#store(changes);
+  }
+
+  /**
+   * Frees the receipts that no later run needs, and marks the others of this run as closed. An append comes before the
+   * overwrite that has replaced it, because the close may be interrupted.
+   */
+  #changesAtClose(): readonly Change[] {
+    const wholes = [...this.#done.values()].filter(isWhole);
+    const isReplaced = (receipt: Receipt): boolean => wholes.some((one) => supersedes(one, receipt));
+    const isNeeded = (receipt: Receipt): boolean =>
+      receipt.hasKey === true ||
+      (this.#appends.has(receipt.work) && receipt.evidence !== undefined && !isReplaced(receipt));
+    const deleted = [...this.#stored].filter(([id, text]) => text === "" && !this.#done.has(id));
+    const replaced = [...this.#closed].filter(([, receipt]) => receipt.hasKey !== true && isReplaced(receipt));
+    return [
+      ...[...deleted, ...replaced].map(([id]): Change => [id, "freed"]),
+      ...Array.from(this.#done, ([id, receipt]): Change => {
+        return [id, isNeeded(receipt) ? { ...receipt, isCommitted: true, isClosed: true } : "freed"];
+      }),
+    ];
   }
 
   #earlierOf(output: string): readonly Entry[] {
@@ -393,18 +423,22 @@ export class WriteLedger {
   }
 
   async #delete(entries: readonly Entry[]): Promise<void> {
-    if (entries.length > 0) await this.#store(entries.map(([id]) => [id, undefined]));
+    if (entries.length > 0) await this.#store(entries.map(([id]) => [id, "deleted"]));
     for (const [id] of entries) for (const receipts of [this.#unmet, this.#closed]) receipts.delete(id);
   }
 
-  async #store(entries: readonly (readonly [id: string, receipt: Receipt | undefined])[]): Promise<void> {
+  async #store(entries: readonly Change[]): Promise<void> {
     const changes = entries.map(([id, receipt]) => {
-      return { id, expected: this.#stored.get(id), receipt: receipt === undefined ? "" : JSON.stringify(receipt) };
+      const text = receipt === "freed" ? null : receipt === "deleted" ? "" : JSON.stringify(receipt);
+      return { id, expected: this.#stored.get(id), receipt: text };
     });
     await this.#program.name.store(changes).catch((thrown: unknown) => {
       throw DatasetError.from(thrown);
     });
-    for (const { id, receipt } of changes) this.#stored.set(id, receipt);
+    for (const { id, receipt } of changes) {
+      if (receipt === null) this.#stored.delete(id);
+      else this.#stored.set(id, receipt);
+    }
   }
 }
 

@@ -54,7 +54,7 @@ export class DetachedNames {
     this.#cancelExpiry?.();
   }
 
-  async #append(name: string, receipts: readonly (readonly [string, string])[]): Promise<void> {
+  async #append(name: string, receipts: readonly (readonly [string, string | null])[]): Promise<void> {
     await this.#parts.log.append({ kind: "name", name, atMs: this.#parts.clock.wallMs(), receipts });
     if (this.#cancelExpiry === undefined) this.#planExpiry();
   }
