@@ -187,6 +187,18 @@ test("a changed program is rejected, and changes nothing", async () => {
   expect(await runBatch(checkpoint, (ssc) => define(ssc).mapValues((total) => -total))).toEqual([1, ["a", -2]]);
 });
 
+test("a checkpoint continues with the glob that the error about a subdirectory asks for", async () => {
+  const { input, checkpoint, add } = await openFolder();
+  const reading = (files: string) => (ssc: StreamingContext) => totalsOf(ssc.textFileStream(files));
+  await add("a.txt");
+  await runBatch(checkpoint, reading(input));
+  await mkdir(path.join(input, "archive"));
+  for (const name of ["archive/old.txt", "b.txt"]) await add(name);
+  await expect(runBatch(checkpoint, reading(input))).rejects.toThrow("has subdirectories");
+  const rows = await runBatch(checkpoint, reading(path.join(input, "*.txt")));
+  expect(new Set(rows)).toEqual(new Set([1, ["a.txt", 1], ["b.txt", 1]]));
+});
+
 const lengthsOf = (lines: DStream<string>) =>
   lines
     .map((line) => [line, line.length] as const)

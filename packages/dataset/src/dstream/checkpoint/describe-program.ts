@@ -1,6 +1,7 @@
 import path from "node:path";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { fileLocation } from "../../streaming/file-location.ts";
+import { becomesGlob } from "../../streaming/sources/moved-name.ts";
 import type { Memory, StreamGraph } from "../stream-graph.ts";
 import type { StreamNode } from "../stream-node.ts";
 
@@ -75,11 +76,17 @@ function differenceOf(stored: Program, program: Program): string | undefined {
   for (let index = 0; index < Math.max(stored.streams.length, program.streams.length); index += 1) {
     const before = stored.streams[index];
     const now = program.streams[index];
-    const hasMoved = before?.relative !== undefined && before.relative === now?.relative;
-    if (before?.text === now?.text && (before?.location === now?.location || hasMoved)) continue;
+    if (before !== undefined && before.text === now?.text && readsSamePlace(before, now)) continue;
     return `its stream ${index} was ${textOf(before)}, and is ${textOf(now)}`;
   }
   return undefined;
+}
+
+/** True also if the place has moved with the checkpoint, or if a directory has become a glob within it. */
+function readsSamePlace(before: StoredStream, now: StoredStream): boolean {
+  if (before.location === now.location) return true;
+  if (before.relative !== undefined && before.relative === now.relative) return true;
+  return before.location !== undefined && becomesGlob({ from: before.location, to: now.location ?? "" });
 }
 
 function textOf(stream: StoredStream | undefined): string {
