@@ -45,9 +45,12 @@ export interface WantedNotes {
   readonly wantsProgress?: boolean | undefined;
 }
 
-/** True if the calls of a batch may share their thread, and have a time limit. Such a batch gets the note `held`. */
+/**
+ * True if the calls of a batch may share their thread, and can be canceled one by one: by a time limit, or by an error
+ * of `onTaskProgress`. Such a batch gets the note `held`.
+ */
 export function canBeHeld([first]: readonly WantedNotes[]): boolean {
-  return first?.wantsStart === true && first.wantsWaiting === true;
+  return first?.wantsWaiting === true && (first.wantsStart === true || first.wantsProgress === true);
 }
 
 type Report = (value: unknown) => void;

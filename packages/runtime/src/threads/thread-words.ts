@@ -39,10 +39,7 @@ export const outputWord = 10;
 /** Position of the id of the last batch of calls that the thread has begun. */
 export const begunBatchWord = 11;
 
-/**
- * Position of the id of the actor's order that is executing, or of the batch if it shares the thread under a time
- * limit.
- */
+/** Position of the id of the actor's order that is executing, or of the batch if that `canBeHeld`. */
 export const runningBatchWord = 12;
 
 /** Position of the `sharedNowMs` of a recent turn of the event loop, while such calls run. */

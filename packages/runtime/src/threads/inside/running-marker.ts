@@ -7,7 +7,7 @@ import { runningBatchWord, turnedAtWord, type ThreadWords } from "../thread-word
 /**
  * Shows the parent which batch is executing, and when the event loop last turned (`pool/hold-watch.ts`). A function may
  * block after an `await`, so only a hook can know the batch. Hooks slow down promises, so this one is enabled only
- * while calls with a time limit may share the thread.
+ * while calls that `canBeHeld` run.
  */
 export class RunningMarker {
   readonly #words: ThreadWords;
