@@ -286,6 +286,7 @@ test("singletons, static counters, generators and settings in functions give the
       "let idCounter = 0; exports.uniqueId = () => ++idCounter; exports.template = () => { let n = 0; return () => ++n; };",
     "node_modules/mathjs/index.js": "exports.create = () => { let n = 0; return { random: () => ++n }; };",
     "node_modules/p-limit/index.js": "module.exports = () => (work) => work();",
+    "node_modules/seedrandom/index.js": "module.exports = (seed) => () => (seed += 1);",
     "node_modules/money/index.js": "exports.money = { digits: 1, set(digits) { this.digits = digits; } };",
   };
   const top = `import { config } from "units";
@@ -362,6 +363,21 @@ test("singletons, static counters, generators and settings in functions give the
       'import pLimit from "p-limit"; export const limit = pLimit(1);',
       "return map((x) => m.limit(() => x));",
       rejected,
+    ],
+    "a limiter under another name": [
+      'import throttled from "p-limit"; const one = throttled(1); export const f = (x) => one(() => x);',
+      direct,
+      rejected,
+    ],
+    "a seeded generator under another name": [
+      'import createRandom from "seedrandom"; const draw = createRandom(1); export const f = () => draw();',
+      direct,
+      rejected,
+    ],
+    "data from functions with similar names": [
+      "const winChances = (n) => [0, n, 2 * n]; export const odds = winChances(5);",
+      "const loadGroupLimits = () => ({ top: 1 }), limits = loadGroupLimits(); return map((x) => m.odds[x] + limits.top);",
+      [6, 6, 11],
     ],
     "the counter of a package under another name": [
       'import { uniqueId as next } from "lodash"; export const f = () => next();',
