@@ -77,10 +77,10 @@ export function createDriverJobs(parts: DriverJobsParts): DriverJobs {
 
   /** Sends the broadcasts and bundles of a job, and returns its message. */
   const sentJob = (job: CapturedJob): SentJob => {
-    const code = job.code.map(({ closures, broadcasts, bundle }) => {
+    const code = job.code.map(({ closures, broadcasts, bundle, settings }) => {
       for (const broadcast of broadcasts) announcer.share(broadcast);
       announcer.bring(bundle);
-      return { closures, broadcastIds: broadcasts.map((one) => one.shipment.id), bundle: bundle?.hash };
+      return { closures, broadcastIds: broadcasts.map((one) => one.shipment.id), bundle: bundle?.hash, settings };
     });
     return { graph: job.graph, code };
   };

@@ -2,29 +2,24 @@ import { serialize } from "node:v8";
 import { deserializeValue } from "../../codec/deserialize-value.ts";
 import { sharePayload, unsharePayload } from "../../broadcast/payload.ts";
 import type { BroadcastShipment } from "../../broadcast/broadcast.ts";
-import type { Bundle } from "../../shipping/project/bundle.ts";
 import type { JobGraph } from "../../core/job.ts";
 import { RuntimeError } from "../../runtime-error.ts";
-import type { CapturedJob } from "../wire/captured-job.ts";
+import type { CapturedJob, StageCode } from "../wire/captured-job.ts";
 import type { JobEnd } from "../wire/driver-messages.ts";
 import { holdBroadcast, type HeldBroadcast } from "../../broadcast/held-broadcast.ts";
 
 interface Body {
   readonly graph: JobGraph;
-  readonly code: readonly {
-    readonly closures: Uint8Array;
-    readonly shipments: readonly BroadcastShipment[];
-    readonly bundle: Bundle | undefined;
-  }[];
+  readonly code: readonly (Omit<StageCode, "broadcasts"> & { readonly shipments: readonly BroadcastShipment[] })[];
 }
 
 /** Encodes a whole job with everything that its functions need, so that it can run without its driver. */
 export function encodeBody({ graph, code }: CapturedJob): Uint8Array {
   const body: Body = {
     graph,
-    code: code.map(({ closures, broadcasts, bundle }) => {
+    code: code.map(({ closures, broadcasts, bundle, settings }) => {
       const shipments = broadcasts.map(({ shipment: { id, payload } }) => ({ id, payload: unsharePayload(payload) }));
-      return { closures, shipments, bundle };
+      return { closures, shipments, bundle, settings };
     }),
   };
   return serialize(body);
@@ -41,7 +36,7 @@ export function decodeBody(bytes: Uint8Array): CapturedJob & { readonly release:
   };
   return {
     graph,
-    code: code.map(({ closures, shipments, bundle }) => ({ closures, broadcasts: shipments.map(holdOnce), bundle })),
+    code: code.map(({ shipments, ...rest }) => ({ ...rest, broadcasts: shipments.map(holdOnce) })),
     release() {
       for (const one of held.values()) one.release();
     },

@@ -150,12 +150,12 @@ export function createDriverConnection(driver: string, pool: WorkerPool): Driver
       return true;
     },
     assemble({ graph, code }) {
-      const assembled = code.map(({ closures, broadcastIds, bundle: hash }) => {
+      const assembled = code.map(({ closures, broadcastIds, bundle: hash, settings }) => {
         const bundle = hash === undefined ? undefined : bundles.get(hash);
         if (hash !== undefined && bundle === undefined) {
           throw new RuntimeError("invalid-argument", `the module bundle ${hash} was not sent before the job`);
         }
-        return { closures, broadcasts: broadcastsOf(broadcastIds), bundle };
+        return { closures, broadcasts: broadcastsOf(broadcastIds), bundle, settings };
       });
       return { graph, code: assembled };
     },

@@ -7,7 +7,9 @@ import { restoreClasses, type ValueInstances } from "../../codec/value-classes.t
 import type { CapturedBroadcast } from "../../broadcast/broadcast.ts";
 import { captureWithState } from "../../shipping/closure/capture/capture.ts";
 import type { Bundle } from "../../shipping/project/bundle.ts";
+import type { SettingHashes } from "../../shipping/state/thread-profile.ts";
 import type { DriverProgram } from "./driver-program.ts";
+import { settingHashesOf } from "./setting-hashes.ts";
 import type { AnyFunction, JobGraph, Stage, StageInput } from "../../core/job.ts";
 
 /** A job with captured functions, as it is sent to a master or a worker. */
@@ -23,6 +25,8 @@ export interface StageCode {
   readonly broadcasts: readonly CapturedBroadcast[];
   /** The project and the settings of its threads. */
   readonly bundle: Bundle | undefined;
+  /** undefined: release 0.2.0 or an earlier one has stored the job. */
+  readonly settings?: SettingHashes | undefined;
 }
 
 /** Captures all functions of a job. Throws `cannot-travel`. */
@@ -33,7 +37,9 @@ export function captureJob(job: JobGraph, { snapshot, packages, watch }: DriverP
     loaderUrls: [...captured.flatMap(({ loaderUrls }) => loaderUrls), ...job.stages.map(({ module }) => module.url)],
   });
   for (const { module } of job.stages) packages.addTaskModule(module.specifier);
-  const code = captured.map(({ bytes, broadcasts }): StageCode => ({ closures: bytes, broadcasts, bundle }));
+  const code = captured.map(({ bytes, broadcasts, packages: used }): StageCode => {
+    return { closures: bytes, broadcasts, bundle, settings: settingHashesOf(used) };
+  });
   const stages = job.stages.map((stage) => ({ ...stage, closures: [], inputs: stage.inputs.map(withInstances) }));
   return { graph: { ...job, stages }, code };
 }

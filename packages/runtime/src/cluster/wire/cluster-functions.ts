@@ -5,6 +5,7 @@ import { sentCall, type SentCall } from "../../threads/thread-messages.ts";
 import type { Announcer } from "./announcer.ts";
 import { countFitting } from "./batch-limits.ts";
 import type { DriverProgram } from "./driver-program.ts";
+import { settingHashesOf } from "./setting-hashes.ts";
 
 type Peer = Pick<Announcer, "announce" | "bring" | "share">;
 
@@ -54,7 +55,8 @@ export function createClusterFunctions(
         for (const broadcast of code.broadcasts) peer.share(broadcast);
         peer.announce(key, () => {
           const broadcastIds = code.broadcasts.map((one) => one.shipment.id);
-          return { kind: "function", key, closures: code.bytes, broadcastIds, bundle: bundle?.hash };
+          const settings = settingHashesOf(code.packages);
+          return { kind: "function", key, closures: code.bytes, broadcastIds, bundle: bundle?.hash, settings };
         });
         return sentCall(key, call);
       }),

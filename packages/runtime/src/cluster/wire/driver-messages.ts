@@ -8,6 +8,7 @@ import type { MasterReport } from "./master-report.ts";
 import type { Announcement, NoteMessage, ToWorker, WarningMessage, WorkerAnswer } from "./messages.ts";
 import type { PackageVersion } from "./used-packages.ts";
 import type { ReceiptChange } from "../../executor/detached-name.ts";
+import type { SettingHashes } from "../../shipping/state/thread-profile.ts";
 
 /** A job as a driver sends it. Its broadcasts and bundles were sent before, over the same link. */
 export interface SentJob {
@@ -21,6 +22,7 @@ export interface SentCode {
   readonly broadcastIds: readonly string[];
   /** Hash of the bundle from which the closures import. */
   readonly bundle: string | undefined;
+  readonly settings?: SettingHashes | undefined;
 }
 
 /** Messages from a driver to the master. */

@@ -112,7 +112,9 @@ export function createWorkerCode({ directory, allowClosures, send, isInUse }: Wo
       const profiles = keys
         .map(bundleOf)
         .flatMap((one) => (one === undefined || one instanceof RuntimeError ? [] : one.profile));
-      return profiles.find(({ loading }) => loading !== undefined) ?? profiles[0] ?? plainProfile;
+      const profile = profiles.find(({ loading }) => loading !== undefined) ?? profiles[0] ?? plainProfile;
+      const settings = [...new Set(keys)].flatMap((key) => Object.entries(announcements.get(key)?.settings ?? {}));
+      return settings.length === 0 ? profile : { ...profile, settings: Object.fromEntries(settings) };
     },
     announce(thread, key) {
       const message = announcements.get(key);

@@ -32,9 +32,7 @@ const known = new WeakMap<object, Map<string, readonly Setting[]>>();
 
 /** Returns the settings of the packages behind some specifiers. */
 export function settingsOf(specifiers: Iterable<string>): readonly Setting[] {
-  const names = new Set([...specifiers].filter((one) => !isBuiltin(one)).map(packageNameOf));
-  return [...names].flatMap((name) => {
-    if (withoutSettings.test(name) || !/^[@\w][^:]*$/.test(name)) return [];
+  return configurableOf(specifiers).flatMap((name) => {
     const texts = projectTexts();
     const byName = known.get(texts) ?? known.set(texts, new Map()).get(texts)!;
     if (!byName.has(name))
@@ -44,6 +42,12 @@ export function settingsOf(specifiers: Iterable<string>): readonly Setting[] {
       );
     return byName.get(name)!;
   });
+}
+
+/** Returns the names of the packages behind some specifiers, without those that have no settings. */
+export function configurableOf(specifiers: Iterable<string>): readonly string[] {
+  const names = new Set([...specifiers].filter((one) => !isBuiltin(one)).map(packageNameOf));
+  return [...names].filter((name) => !withoutSettings.test(name) && /^[@\w][^:]*$/.test(name));
 }
 
 /** Returns the mentions of a package's imports in a script for which `isWanted` is true. */

@@ -7,6 +7,7 @@ import { overrideInternals, type LiveScope } from "../closure/graph/inspector-se
 import type { ScriptFacts } from "../closure/modules/module-imports.ts";
 import { contains, mentionsWithin, parentOf, type Variable } from "../closure/syntax/mentions.ts";
 import { unlessFailing } from "../project/project-paths.ts";
+import type { ThreadValues } from "../state/thread-values.ts";
 
 /** A value that each thread creates once. `json`: the value must have this JSON. Detached jobs store recipes. */
 export type Recipe = readonly [key: string, create: AnyFunction, json?: string | undefined];
@@ -14,6 +15,9 @@ export type Recipe = readonly [key: string, create: AnyFunction, json?: string |
 /** Returns the value of a recipe in this thread. This function is sent as text, so it uses no import. */
 export const followRecipe = ([key, create, json]: Recipe): unknown => {
   const values = ((globalThis as Record<symbol, Map<string, unknown>>)[Symbol.for("tutti.ownValues")] ??= new Map());
+  // A standing worker ends such a thread after the driver, because the value may hold a connection.
+  if (!values.has(key))
+    (Reflect.get(globalThis, Symbol.for("tutti.threadValues")) as ThreadValues | undefined)?.onCreate?.();
   const value = values.has(key) ? values.get(key) : create();
   if (json !== undefined && JSON.stringify(value) !== json) {
     const message = `[cannot-travel] ${key.slice(40)} has another value on a thread than in the driver; capture its content as plain data`;

@@ -11,7 +11,12 @@ export interface ThreadProfile extends ThreadState {
   readonly loading?: { readonly flags: readonly string[]; readonly env: Variables } | undefined;
   /** The hash of the project that the work loads on a worker. One thread can serve a few projects. */
   readonly project?: string | undefined;
+  /** The packages that the work uses on a worker. A thread keeps the settings that earlier work has given them. */
+  readonly settings?: SettingHashes | undefined;
 }
+
+/** By package, a hash of the code with which a program configures it. "": the program does not configure it. */
+export type SettingHashes = Readonly<Record<string, string>>;
 
 export const plainProfile: ThreadProfile = { setup: [], env: {} };
 

@@ -37,6 +37,8 @@ export class ThreadPool {
   readonly #options: ThreadPoolOptions;
   /** All threads, each with the hashes of the projects that it has loaded. */
   readonly #all: Map<Thread, Set<string>> = new Map();
+  /** By package, the hash of the settings that work has made on a thread. */
+  readonly #settings: WeakMap<Thread, Map<string, string>> = new WeakMap();
   readonly #idle: Thread[] = [];
   readonly #idleSinceMs: WeakMap<Thread, number> = new WeakMap();
   readonly #waiting: Waiter[] = [];
@@ -118,8 +120,8 @@ export class ThreadPool {
   }
 
   /**
-   * Cleans up after a driver. It ends the threads that have values of `perThread`, and the full ones that have none of
-   * `usedProjects`. Busy threads end after their work. Resolves when the idle ones have ended.
+   * Cleans up after a driver. It ends the threads that have values of `perThread` or of recipes, and the full ones that
+   * have none of `usedProjects`. Busy threads end after their work. Resolves when the idle ones have ended.
    */
   async dispose(usedProjects: ReadonlySet<string>): Promise<void> {
     for (const [thread, projects] of this.#all) {
@@ -160,6 +162,8 @@ export class ThreadPool {
       try {
         const thread = this.#takeIdle(profile, slot) ?? this.#startInstead(profile);
         if (profile.project !== undefined) this.#all.get(thread)?.add(profile.project);
+        for (const [name, hash] of Object.entries(profile.settings ?? {}))
+          if (hash !== "") this.#settings.get(thread)?.set(name, hash);
         resolve(thread);
       } catch (thrown) {
         reject(thrown);
@@ -178,12 +182,19 @@ export class ThreadPool {
     const { project } = profile;
     const idle = this.#idle;
     const isReady = (one: Thread): boolean => project === undefined || this.#all.get(one)?.has(project) === true;
-    const fits = (one: Thread): boolean => isReady(one) && fitsProfile(one.profile, profile);
+    const fits = (one: Thread): boolean => isReady(one) && this.#canRun(one, profile);
     const preferred = slot === undefined ? undefined : this.threadOf(slot);
     let position = preferred !== undefined && fits(preferred) ? idle.indexOf(preferred) : -1;
     if (position < 0) position = idle.findLastIndex(fits);
-    if (position < 0) position = idle.findLastIndex((one) => !this.#isFull(one) && fitsProfile(one.profile, profile));
+    if (position < 0) position = idle.findLastIndex((one) => !this.#isFull(one) && this.#canRun(one, profile));
     return position < 0 ? undefined : idle.splice(position, 1)[0];
+  }
+
+  /** False if the thread has another profile, or if another program has configured a package of the work there. */
+  #canRun(thread: Thread, profile: ThreadProfile): boolean {
+    if (!fitsProfile(thread.profile, profile)) return false;
+    const made = this.#settings.get(thread);
+    return Object.entries(profile.settings ?? {}).every(([name, hash]) => (made?.get(name) ?? hash) === hash);
   }
 
   /** Starts a thread. If the pool has no room, it ends its oldest idle thread that is not full. */
@@ -205,6 +216,7 @@ export class ThreadPool {
     };
     const thread = startThread({ ...this.#options, profile, onEnd });
     this.#all.set(thread, new Set());
+    this.#settings.set(thread, new Map());
     return thread;
   }
 

@@ -71,7 +71,7 @@ export function checkThreadsStart(): void {
 /** A worker thread of the pool. */
 export interface Thread {
   readonly profile: ThreadProfile;
-  /** True if it has values of `perThread`. */
+  /** True if it has values of `perThread` or of recipes. */
   hasValues(): boolean;
   /**
    * Sends the changes of `process.env`, if the thread follows this process. `isUrgent`: the next function may read it.
