@@ -227,6 +227,28 @@ describe("tutti history", () => {
     expect(allRows(viewOf(await openFile(path.join(stored, "events.jsonl")))).map(briefOf)).toEqual(jobs);
   });
 
+  test("opens the stored log of a program, with its plan and its errors", async () => {
+    const stored = await unpackStored(new URL("../stored/program-events.json", import.meta.url));
+    onTestFinished(() => rm(stored, { recursive: true }));
+    const history = await openFile(path.join(stored, "events.jsonl"));
+    expect(allRows(viewOf(history)).map(briefOf)).toEqual([
+      "a4 spawn(Room) at report.js:13 unfinished 0/0",
+      "g3 stream(ones) at report.js:12 succeeded 1/0",
+      "c2 submit(half) at report.js:11 failed 0/0",
+      "m1 mapEach(half) at report.js:10 succeeded 2/2",
+      "j1 collect at report.js:7 succeeded 2/2",
+      "q1 collect at report.js:6 succeeded 1/0",
+    ]);
+    const detailsOf = (job: string) => history.view({ job, state: "", name: "", from: "" });
+    expect(detailsOf("q1").work?.plan?.at(-1)).toMatchObject({ depth: 2, text: "Range", rowCount: 10 });
+    expect(detailsOf("m1").work).toMatchObject({
+      failedCount: 1,
+      stack: expect.stringContaining("3 is odd") as string,
+    });
+    expect(detailsOf("j1").job?.stages).toMatchObject([{ inputRowCount: 3, inputBytes: 28 }]);
+    expect(detailsOf("").program?.program).toBe("report.js");
+  });
+
   const lines = linesOf(of("m", startOfTerm(1), eventsOfJob(1, { name: "a" })));
 
   test("reads a log with a byte-order mark, carriage returns and damaged lines, and counts those", async () => {
