@@ -17,7 +17,7 @@ import type { PlanOf, Resolved, ResolvedCall, ResolvedPlan, ResolvedSortKey } fr
 import { columnsOf, grouped, narrowed } from "../../lower/nodes.ts";
 import { factsOfText } from "../../nodes/text-facts.ts";
 import { mapChildren, mapExpression, someExpression } from "../../nodes/walk-expression.ts";
-import { foldPlan, inputsOf, mapNode, nodesOf, withParts } from "../../nodes/walk-plan.ts";
+import { foldPlan, inputsOf, isUnionAll, mapNode, nodesOf, withParts } from "../../nodes/walk-plan.ts";
 import { ignoresPeers, rowNumberOf, withTiesBy, type Window } from "./agree-on-ties.ts";
 import { byPosition } from "./define-order.ts";
 import { isUnique } from "./is-unique.ts";
@@ -71,6 +71,7 @@ function createTotalOrder(factsOf: FactsOf): (plan: ResolvedPlan) => ResolvedPla
       ? factsOfText(plan).order === "inputs"
       : plan.kind === "project" || plan.kind === "filter" || plan.kind === "generate";
   const order = memoize((plan: ResolvedPlan): ResolvedPlan => {
+    if (combinesRows(plan)) return orderer.ordered(plan);
     if (plan.kind !== "sort") {
       const made = mapNode(plan, inTotalOrder, (expression) => expression);
       return mixesRows(plan) ? orderer.ordered(made) : made;
@@ -86,11 +87,16 @@ function createTotalOrder(factsOf: FactsOf): (plan: ResolvedPlan) => ResolvedPla
     const sort = { ...plan, input: rows, keys: [...plan.keys, ...keys], total: "sorted", schema: rows.schema } as const;
     return rows === plan.input ? { ...sort, schema: plan.schema } : narrowed(sort, plan.schema);
   });
-  const isChanged = (plan: ResolvedPlan): boolean => isOpen(plan) && (plan.kind === "sort" || passesOrder(plan));
+  const isChanged = (plan: ResolvedPlan): boolean =>
+    isOpen(plan) && (plan.kind === "sort" || passesOrder(plan) || combinesRows(plan));
   const inTotalOrder = (plan: ResolvedPlan): ResolvedPlan => (isChanged(plan) ? order(plan) : plan);
   // A chain can be deeper than the stack, so its lower nodes come first.
-  return (plan) =>
-    foldPlan(plan, inTotalOrder, (node) => (isChanged(node) && node.kind !== "sort" ? inputsOf(node) : []));
+  return (plan) => foldPlan(plan, inTotalOrder, (node) => (isOpen(node) && passesOrder(node) ? inputsOf(node) : []));
+}
+
+/** True for a step after which the rows of a sort come in any order. `define-order.ts` orders `dropDuplicates`. */
+function combinesRows(plan: ResolvedPlan): boolean {
+  return plan.kind === "join" || isUnionAll(plan) || (plan.kind === "distinct" && plan.on === undefined);
 }
 
 /** Returns sort keys that leave no ties. They follow a sort directly below. */

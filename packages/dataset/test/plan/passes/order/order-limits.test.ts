@@ -28,6 +28,16 @@ test("a limit after a join has all matches if there are too few", async () => {
   expect(await idsOf(endless.limit(150_000).join(keys, "key").limit(9))).toEqual([7, 50_000, 100_007]);
 });
 
+const sorted = tutti.rangeFrame(100_000).selectExpr("id", "int(id % 3) as key").orderBy(col("id").desc()) as DataFrame;
+
+test.each<readonly [string, DataFrame]>([
+  ["distinct", sorted.distinct()],
+  ["a join", sorted.limit(5).join(tutti.rangeFrame(200_000), "id")],
+  ["a union", sorted.limit(2).union(sorted.filter("id < 99998").distinct())],
+])("a limit after a sort and %s follows the sort", async (_, rows) => {
+  expect(await idsOf(rows.limit(3))).toEqual([99_999, 99_998, 99_997]);
+});
+
 test("take sorts no rows", async () => {
   expect(await endless.union(endless.join(keys, "key").select("id", "key")).take(2)).toHaveLength(2);
 });
