@@ -19,7 +19,6 @@ export function csvReading(
   schema: Schema,
   { form = { options: {} }, keepsNan = false }: { readonly form?: CsvForm; readonly keepsNan?: boolean } = {},
 ): Reading {
-  const isNanMissing = !keepsNan && !followsSpark(scan);
   const { mode } = settingsOf(scan);
   const { nullValue = absent } = scan.options;
   // Only Spark's own parser fills `_corrupt_record`, and it names the types that CSV cannot hold.
@@ -42,12 +41,15 @@ export function csvReading(
     // Spark has made up the inferred names of repeated and empty ones.
     return (scan.schema === undefined ? trimmed[own.indexOf(field)] : fieldNamed(trimmed, field.name.trim()))?.source;
   };
+  // A column of the files can hide the one with their names.
+  const knowsParts = keepsNan && !fieldNamed([...trimmed, ...schema], "_metadata");
+  const nanFiles = followsSpark(scan) ? "all" : knowsParts ? "parts" : "none";
   const columns = new Map<string, TextColumn>();
   for (const field of schema) {
     const source = sourceOf(field);
     const isLenient = partitions === undefined || isPartition(field);
     if (source !== undefined)
-      columns.set(field.name, textColumn(scan, field, { source: sourceColumn(source), isLenient, isNanMissing }));
+      columns.set(field.name, textColumn(scan, field, { source: sourceColumn(source), isLenient, nanFiles }));
   }
   if (isUneven && mode !== "permissive")
     warnOnce(

@@ -74,10 +74,7 @@ function checkSpelling({ name, type }: Field, { scan, schema, form, keepsNan }: 
   const isFloat = type.kind === "double" || type.kind === "float";
   const missing = isFloat && !keepsNan ? texts.find((one) => isNullWord(one) && withUsualNan(one) !== one) : undefined;
   if (missing !== undefined)
-    throw misread(
-      scan,
-      `Spark would read "${missing}" in ${column} as NaN; pass nullValue: "${missing}", or read part files without other files`,
-    );
+    throw misread(scan, `Spark would read "${missing}" in ${column} as NaN; pass nullValue: "${missing}"`);
   const kind = isInferred && type.kind === "string" && settingsOf(scan).inferSchema ? majorityOf(texts) : undefined;
   if (kind === undefined) return;
   const source = { scan, prefersComma: hasSemicolons, isMarker: isNullWord };

@@ -69,14 +69,6 @@ export class ScanReadings {
   }
 }
 
-/** True if the sampled files, and those that the paths name, are part files. */
-function hasOnlyParts({ paths }: ScanNode, { files = [] }: LineSample): boolean {
-  const named = paths.filter((one) => /(?:^|\/)[^/*?{[]+\.(?:csv|tsv|txt)(?:\.\w+)?$/i.test(one));
-  const isDirectory = (one: string): boolean => files.some(({ name }) => name.includes(`${one.split("/").at(-1)}/`));
-  const names = [...files.map(({ name }) => name), ...named.filter((one) => !isDirectory(one))];
-  return files.length > 0 && names.every(mayHaveOldNan);
-}
-
 async function findReading(scan: ScanNode, lookup: ScanLookup, table: TableSample | undefined): Promise<Found> {
   const isGuessed = scan.schema === undefined && !followsSpark(scan);
   const sparkSchemaWith = async (options: ScanLookup["options"]): Promise<Schema> =>
@@ -88,7 +80,7 @@ async function findReading(scan: ScanNode, lookup: ScanLookup, table: TableSampl
     if (!followsSpark(scan)) await checkRows(scan, sample);
     const own = await sparkSchemaWith(form.options);
     const schema = isGuessed ? withStringValues(scan, withStrings(own), form) : own;
-    const keepsNan = hasOnlyParts(scan, sample);
+    const keepsNan = sample.files?.some(({ name }) => mayHaveOldNan(name)) === true;
     const readingOf = (form: CsvForm): Reading => {
       const reading = csvReading(scan, schema, { form, keepsNan });
       return followsSpark(scan) ? reading : withSpellingCheck(reading, { scan, schema, form, keepsNan });

@@ -4,7 +4,7 @@ import type { ScanNode } from "../../plan/nodes/plan-node.ts";
 import { settingsOf } from "../../plan/nodes/read-settings.ts";
 import { call, failure, type ExpressionInit } from "../expression-message.ts";
 import { when } from "../function-calls.ts";
-import { decodedText, isFilled, type TextRule } from "./text-values.ts";
+import { decodedText, isFilled, rejectsNan, type TextRule } from "./text-values.ts";
 
 /** A column that Spark reads as a string. */
 export interface TextColumn {
@@ -31,8 +31,7 @@ export function textColumn(
   const isValid = nullable ? call("or", hasValue, call("not", isFilled(source))) : hasValue;
   if (settingsOf({ options }).isTolerant || type.kind === "string") return { value: decoded, isValid };
   const pattern = isMoment(type) ? `pass ${type.kind === "date" ? "dateFormat" : "timestampFormat"}, ` : "";
-  const mayBeNan = rule.isNanMissing === true && (type.kind === "double" || type.kind === "float");
-  const nan = mayBeNan ? '; for nan, pass nullValue: "nan", or read part files without other files' : "";
+  const nan = rejectsNan(type, rule) ? '; for nan, pass nullValue: "nan"' : "";
   const what = `column ${JSON.stringify(name)} of ${paths.join(", ")} must have the type ${typeText(type)}; ${pattern}declare it as a string and convert it, or pass mode: "permissive" for NULL${nan}. The value: `;
   return { value: call("coalesce", decoded, when(isFilled(source), failure("unreadable", what, source))), isValid };
 }

@@ -3,15 +3,15 @@ import { patternFor } from "../../plan/functions/codecs/text-codec.ts";
 import type { TextFormat } from "../../plan/functions/codecs/text-format.ts";
 import { nanWord } from "../../plan/functions/codecs/value-words.ts";
 import { binaryType, timestampNtzType, type DataType } from "../../plan/types/data-type.ts";
-import { call, cast, integer, lambda, text, type ExpressionInit } from "../expression-message.ts";
+import { attribute, call, cast, integer, lambda, text, type ExpressionInit } from "../expression-message.ts";
 import { when } from "../function-calls.ts";
 
 export interface TextRule {
   readonly format: TextFormat;
   /** True if a pattern does not exclude ISO 8601, which the names of directories have. */
   readonly isLenient: boolean;
-  /** True if `nan` is a word for NULL, and so no number. A cast takes it for NaN. */
-  readonly isNanMissing?: boolean | undefined;
+  /** The files in which `nan` is NaN, as a cast has it. In the others, it is no number. Default: all. */
+  readonly nanFiles?: "all" | "parts" | "none" | undefined;
 }
 
 /** `1,250.00`, or `1,25,000` as in India. Spark's own parser drops every comma, and so reads `12,50` as 1250. */
@@ -23,9 +23,12 @@ export function decodedText(value: ExpressionInit, type: DataType, rule: TextRul
   if (type.kind === "string") return value;
   if (type.kind === "binary") return decodedBytes(value);
   const plain = cast(value, type, true);
-  if (rule.isNanMissing === true && (type.kind === "double" || type.kind === "float")) {
+  if (rejectsNan(type, rule)) {
     const hasNoWord = call("not", call("contains", call("lower", value), text("nan")));
-    return when(call("or", hasNoWord, call("contains", value, text(nanWord))), plain);
+    const isNumber = call("or", hasNoWord, call("contains", value, text(nanWord)));
+    // Unlike `input_file_name()`, this column lets Spark skip partitions.
+    const isPart = matches(attribute("_metadata.file_name"), String.raw`^part-\d`);
+    return when(rule.nanFiles === "parts" ? call("or", isNumber, isPart) : isNumber, plain);
   }
   if (type.kind === "decimal") {
     const digits = cast(call("replace", value, text(",")), type, true);
@@ -39,6 +42,11 @@ export function decodedText(value: ExpressionInit, type: DataType, rule: TextRul
   const parsed = type.kind === "timestamp" ? instant : cast(clock, type);
   // One pattern may be meant for the instants of a file whose local timestamps follow ISO 8601.
   return isLenient || type.kind === timestampNtzType.kind ? call("coalesce", parsed, plain) : parsed;
+}
+
+/** True if `nan` is no value of a type in some of the files. */
+export function rejectsNan({ kind }: DataType, { nanFiles = "all" }: Pick<TextRule, "nanFiles">): boolean {
+  return nanFiles !== "all" && (kind === "double" || kind === "float");
 }
 
 /** Returns the condition that a string must have a value. A blank one is NULL in columns of other types. */

@@ -26,6 +26,22 @@ export function typeChecks(engines: Engines): Checks {
       await engines.bothReject(await reading(taller), /no field "height".*mergeSchema/);
       await engines.same(await reading(taller, { mergeSchema: true }));
     },
+    async "nan is NaN only in part files, also beside a file beyond the sample"() {
+      const part = `x\nnan\n\n${"1.5\n".repeat(30_000)}`;
+      const read = (files: Record<string, string>) => {
+        const folder = engines.folder(files);
+        return (context: Context) =>
+          context.read
+            .schema(struct({ x: double }))
+            .csv(folder)
+            .groupBy(col("x").cast(t.string).as("x"))
+            .count();
+      };
+      await engines.same(read({ "part-00000.csv": part }));
+      await engines.same(read({ "part-00000.csv": "x,y\nnan,1\n", "other.csv": "x,y\n2.5,1\n" }));
+      const beside = read({ "part-00000.csv": part, "pandas.csv": "x\nnan\n2.5\n" });
+      await assert.rejects(beside(spark).collect(), /nullValue: "nan"/);
+    },
     async "as() matches fields by name, and a cast by position"() {
       const read = await reading({ place: t.struct({ lat: double, lon: double }) });
       await engines.same((context) => read(context).as(struct({ place: Place })));
