@@ -33,6 +33,8 @@ const searches = {
   raft: "guide/paxos-and-zab",
   "cache rdd": "how-to/rdd-stages",
   socket: "how-to/sockets",
+  "Azure limit": "reference/files-remote#limits-of-azure",
+  "bucket retry": "reference/files-remote#retry-rules-for-buckets",
   "word count": "examples/word-count",
   createContext: "api/dataset/context#createContext",
   createExecutor: "api/runtime/create#createExecutor",
