@@ -2,7 +2,7 @@ import { LinkError, type LinkOptions } from "@tutti/link";
 import { type HostPort, messageOf, offAbort, onAbort, parseAddress, withoutCode } from "@tutti/stdx";
 import { ConsensusError } from "../consensus-error.ts";
 import type { Clock } from "../ports/clock.ts";
-import type { Frame } from "../wire/client-frames.ts";
+import type { Frame, MemberStatus } from "../wire/client-frames.ts";
 import { MemberConnection } from "./member-connection.ts";
 
 export interface FinderListener {
@@ -52,6 +52,8 @@ export class MemberFinder {
   #learned: readonly string[] = [];
   /** The history of the first member that has served this client. */
   #historyId: string | undefined;
+  /** The first mark of that history. undefined: no member has reported it. */
+  #firstMark: string | undefined;
   #pauseMs = firstPauseMs;
   #cancelPause: (() => void) | undefined;
 
@@ -102,7 +104,7 @@ export class MemberFinder {
       const giveUp = (): void => response.resolve(undefined);
       connection.listener = { response: response.resolve, statusChanged: () => undefined, down: giveUp };
       void promise.then(giveUp);
-      if (connection.isDown || connection.status.historyId !== this.#historyId) giveUp();
+      if (connection.isDown || this.#compareHistory(connection.status) !== "same") giveUp();
       else connection.send(request);
       const frame = await response.promise;
       connection.close();
@@ -169,14 +171,30 @@ export class MemberFinder {
     else if (rank === 2) this.#searchSoon();
   }
 
-  /** Returns false for a member of another ensemble. */
+  /** `unknown`: the member has too little of its history for a comparison. */
+  #compareHistory({ historyId, firstMark }: MemberStatus): "same" | "other" | "unknown" {
+    if (historyId === undefined) return "unknown";
+    if (historyId !== (this.#historyId ?? historyId)) return "other";
+    if (firstMark === undefined || firstMark === (this.#firstMark ?? firstMark)) return "same";
+    return firstMark === "" ? "unknown" : "other";
+  }
+
+  /** Returns false for a member that may belong to another ensemble. */
   #learnFrom({ address, status, isServing }: MemberConnection): boolean {
-    const { historyId, problem, addresses } = status;
-    if (isServing) this.#historyId ??= historyId;
-    if (historyId !== undefined && historyId !== (this.#historyId ?? historyId)) {
+    const { historyId, firstMark, problem, addresses } = status;
+    const history = this.#compareHistory(status);
+    if (history === "other") {
       const text = "it belongs to another ensemble than before; if you have restored the service, connect again";
       this.#problems.set(address, { text, fatal: isServing ? "history-mismatch" : undefined });
       return false;
+    }
+    if (history === "unknown" && historyId !== undefined) {
+      this.#problems.set(address, { text: problem ?? "it has not caught up with its ensemble" });
+      return false;
+    }
+    if (isServing) {
+      this.#historyId ??= historyId;
+      if (firstMark !== "") this.#firstMark ??= firstMark;
     }
     if (problem === undefined) this.#problems.delete(address);
     else this.#problems.set(address, { text: problem });

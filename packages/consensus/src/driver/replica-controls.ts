@@ -2,7 +2,7 @@ import { assert } from "@tutti/stdx";
 import { ConsensusError } from "../consensus-error.ts";
 import { areSameMembers, changeTo, type Members } from "../core/configuration.ts";
 import type { NodeId } from "../core/entry.ts";
-import type { Addresses } from "../history/history.ts";
+import { type Addresses, firstMarkOf } from "../history/history.ts";
 import type { HistoryKeeper } from "../history/history-keeper.ts";
 import type { IdentityStore } from "../history/identity-store.ts";
 import { prepareChange, problemsOfMembers, strictChange } from "./change-members.ts";
@@ -50,6 +50,11 @@ export class ReplicaControls {
     const { history, isUpgrade } = identity.current;
     // In a log of an earlier release, only a reconfiguration names the members.
     return history?.isReconfigured ?? (isUpgrade && replica.config().position > 0n);
+  }
+
+  /** See `firstMarkOf`. */
+  get firstMark(): string | undefined {
+    return firstMarkOf(this.#parts.identity.current.history);
   }
 
   /** Says for people why calls wait. undefined: there is no visible reason. */

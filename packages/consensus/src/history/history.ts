@@ -37,6 +37,15 @@ export function formatToken(value: bigint): string {
   return BigInt.asUintN(64, value).toString(16).padStart(16, "0");
 }
 
+/**
+ * Returns the first mark, which tells two ensembles apart that were seeded with the same data. "": there is none yet.
+ * undefined: it may have been dropped.
+ */
+export function firstMarkOf(history: History | undefined): string | undefined {
+  const marks = history?.marks ?? [];
+  return marks.length < marksMax ? (marks[0]?.[1] ?? "") : undefined;
+}
+
 /** Returns the longer one of two prefixes of one log. */
 export function longerOf(left: History | undefined, right: History | undefined): History | undefined {
   if (left === undefined || right === undefined) return left ?? right;

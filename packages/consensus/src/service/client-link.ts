@@ -23,11 +23,22 @@ import { encodeJson } from "../wire/json-bytes.ts";
 import type { ChangeLog } from "./change-log.ts";
 import { type ClientCall, parseCall } from "./parse-call.ts";
 
+/** The limits on all clients of a member together. */
+export interface PortLimits {
+  /** Beyond this size of the open requests, the member takes no more. */
+  readonly openBytesMax: number;
+  /** The memory that may wait for clients that do not read. It must be below `openBytesMax`. */
+  readonly heldBytesMax: number;
+  /** The limit of the `changes` requests. */
+  readonly allReadersMax: number;
+}
+
 /** The member, as the connection of one client sees it. */
 export interface ServedMember extends Pick<TypedParts<unknown, unknown>, "replica" | "companion"> {
   readonly changes: ChangeLog;
   readonly queryNames: readonly string[];
   readonly requestBytesMax: number;
+  readonly limits: PortLimits;
   /** The requests of all connections. */
   readonly load: { openBytes: number; readerCount: number; readonly counts: Partial<Record<FrameKind, number>> };
   /** Returns why the member serves only stale queries; undefined if it serves all requests. */
@@ -47,10 +58,6 @@ interface Response {
 
 /** An open request counts with this size in addition to that of its body. */
 const overheadBytes = 512;
-/** Beyond this size of the open requests of all clients, the member takes no more. */
-const openBytesMax = 256 * 1024 * 1024;
-/** The limit of the `changes` requests of all clients. */
-const allReadersMax = 1_000_000;
 /** Further responses wait, and their queries do not run, until the client has read these. */
 const unsentBytesAim = 1024 * 1024;
 const resultBytesMax = 64 * 1024 * 1024;
@@ -164,9 +171,9 @@ export class ClientLink {
   }
 
   #obstacleTo(kind: FrameKind): string | undefined {
-    const { companion, replica, load } = this.#member;
+    const { companion, replica, load, limits } = this.#member;
     if (kind === "changes") return undefined;
-    if (load.openBytes > openBytesMax) return "the member is overloaded";
+    if (load.openBytes > limits.openBytesMax) return "the member is overloaded";
     const problem = this.#member.problem();
     // A member that has never had the state would show the initial one.
     if (kind === "stale") return problem !== undefined && replica.status().applied === 0n ? problem : undefined;
@@ -226,6 +233,7 @@ export class ClientLink {
 
   #addReader(request: Frame): void {
     if (this.#readers.has(request.id)) throw malformedFrame("it repeats an open request");
+    const { allReadersMax } = this.#member.limits;
     if (this.#member.load.readerCount <= allReadersMax) return this.#read(request);
     this.#respond(request, () => failure("overloaded", `the member has its limit of ${allReadersMax} readers`));
   }

@@ -5,7 +5,7 @@ import type { Logger } from "../ports/logger.ts";
 import { clientIdentity, encodeFrame, headBytes, type MemberStatus, partBytesMax } from "../wire/client-frames.ts";
 import { encodeJson } from "../wire/json-bytes.ts";
 import type { ChangeLog } from "./change-log.ts";
-import { ClientLink, type ServedMember, unsentBytesMax } from "./client-link.ts";
+import { ClientLink, type PortLimits, type ServedMember, unsentBytesMax } from "./client-link.ts";
 
 export interface PortSettings {
   readonly id: number;
@@ -18,6 +18,7 @@ export interface PortSettings {
   readonly requestBytesMax: number;
   readonly queryNames: readonly string[];
   readonly changes: ChangeLog;
+  readonly limits: PortLimits;
   readonly logger: Logger | undefined;
 }
 
@@ -25,10 +26,14 @@ interface RunningMember extends Pick<ServedMember, "replica" | "companion"> {
   readonly status: () => MemberStatus;
 }
 
+export const portLimits: PortLimits = {
+  openBytesMax: 256 * 1024 * 1024,
+  heldBytesMax: 192 * 1024 * 1024,
+  allReadersMax: 1_000_000,
+};
+
 /** Clients get a changed position at this interval, so that a call after a pause names a recent one. */
 const reviewMs = 500;
-/** The memory that may wait for clients that do not read. It is below the limit of all open requests. */
-const heldBytesMax = 192 * 1024 * 1024;
 const clientPattern = /^[\da-f]{16}$/;
 
 /** Accepts the clients of a member on its port for links, and keeps them informed. */
@@ -67,13 +72,14 @@ export class ClientPort {
 
   open(member: RunningMember): void {
     const { replica, companion } = member;
-    const { changes, queryNames, requestBytesMax } = this.#settings;
+    const { changes, queryNames, requestBytesMax, limits } = this.#settings;
     this.#served = {
       replica,
       companion,
       changes,
       queryNames,
       requestBytesMax,
+      limits,
       load: this.load,
       problem: () => this.#problem,
       // The requests of one packet share a round of the quorum. A request never joins a round that has begun.
@@ -88,7 +94,8 @@ export class ClientPort {
     changes.onChange = () => this.#wake();
     const review = (): void => this.#review(member);
     for (const event of ["leader", "role", "members", "removed"] as const) replica.events.on(event, review);
-    replica.events.on("commit", () => this.#problem !== undefined && review());
+    // The first entries of a restored ensemble have its first mark.
+    replica.events.on("commit", () => (this.#problem !== undefined || this.#announced.position === 0n) && review());
     this.#stopReviews = companion.host.clock.every(reviewMs, review);
     review();
   }
@@ -112,7 +119,7 @@ export class ClientPort {
 
   #shed(): void {
     const holders = [...this.#links].filter(({ heldBytes }) => heldBytes > 0);
-    let excessBytes = holders.reduce((sum, { heldBytes }) => sum + heldBytes, 0) - heldBytesMax;
+    let excessBytes = holders.reduce((sum, { heldBytes }) => sum + heldBytes, 0) - this.#settings.limits.heldBytesMax;
     if (excessBytes <= 0) return;
     // The largest goes first, so a result that is partly sent still arrives. The client repeats its requests.
     for (const link of holders.toSorted((left, right) => left.heldBytes - right.heldBytes).toReversed()) {

@@ -3,6 +3,7 @@ import { formatAddress, guardLogger, isLoopback, messageOf, parseAddress } from 
 import { ConsensusError, invalidOptions } from "../consensus-error.ts";
 import { formatMembers, type Members, membersOf } from "../core/configuration.ts";
 import { requestBytesDefault } from "../driver/open-replica.ts";
+import { controlsOf } from "../driver/replica-controls.ts";
 import { createFileDisk } from "../node/file-disk.ts";
 import type { MemberAddress, TransportTls } from "../node/tcp-options.ts";
 import { type LinkEnvironment, openTcpTransport, type TcpTransport } from "../node/tcp-transport.ts";
@@ -18,7 +19,8 @@ import { openTypedParts, type TypedParts } from "../typed/open-typed-replica.ts"
 import type { MemberStatus } from "../wire/client-frames.ts";
 import { ChangeLog } from "./change-log.ts";
 import { addMember, type ChangingMember, removeMember } from "./change-members.ts";
-import { ClientPort } from "./client-port.ts";
+import type { PortLimits } from "./client-link.ts";
+import { ClientPort, portLimits } from "./client-port.ts";
 import { metricsOf, problemOf } from "./member-health.ts";
 import { type MemberSettings, parseMemberOptions } from "./member-settings.ts";
 import type { AnyMember, AnyMemberOptions, ReplicaServer } from "./start-replica.ts";
@@ -29,6 +31,7 @@ export interface MemberEnvironment {
   readonly clock?: Clock;
   readonly link?: LinkEnvironment;
   readonly recordLimits?: RecordLimits;
+  readonly portLimits?: Partial<PortLimits>;
 }
 
 interface Opening {
@@ -71,6 +74,7 @@ export async function openMember(options: AnyMemberOptions, environment: MemberE
     cluster,
     changes,
     logger,
+    limits: { ...portLimits, ...environment.portLimits },
     secret: clientSecret,
     acceptedSecret: settings.acceptedClientSecret,
     isOpen: clientSecret !== undefined || (secret === undefined && tls === undefined),
@@ -140,7 +144,8 @@ async function serve(opening: Opening, parts: Parts): Promise<AnyMember> {
     const { leader, historyId } = replica.status();
     const addresses = [...currentServers(opening, parts).values()].map(formatAddress);
     const requestBytesMax = options.requestBytesMax ?? requestBytesDefault;
-    return { problem: problem(), isLeader: leader === settings.id, historyId, addresses, requestBytesMax };
+    const { firstMark } = controlsOf(replica);
+    return { problem: problem(), isLeader: leader === settings.id, historyId, firstMark, addresses, requestBytesMax };
   };
   port.open({ replica, companion, status });
   const closing = new AbortController();

@@ -51,6 +51,8 @@ export interface MemberStatus {
   readonly problem: string | undefined;
   readonly isLeader: boolean;
   readonly historyId: string | undefined;
+  /** Differs between two restores of one backup, which share their `historyId`. See `firstMarkOf`. */
+  readonly firstMark: string | undefined;
   /** The addresses of all members, as `host:port`. */
   readonly addresses: readonly string[];
   readonly requestBytesMax: number;

@@ -178,6 +178,24 @@ test("a client does not continue in a restored ensemble, and a new one does", as
   expect(await (await connect(member.address)).commands.set("a", 3)).toBe(2);
 });
 
+test("a client does not continue in a second restore of the same backup", async () => {
+  const [port] = await freePorts(1);
+  const backup = await createBackup(await startOne());
+  const restore = async () => {
+    const dataDir = scratchFolder();
+    await seedTypedStorage({ id: 1, storage: createFileDisk(dataDir), machine: flagsMachine, backup });
+    const member = await startOne({ port: port!, dataDir });
+    await member.commands.set("a", 1);
+    return member;
+  };
+  const first = await restore();
+  const flags = await connect(first.address);
+  await flags.commands.set("lost", 1);
+  await first.close();
+  await restore();
+  await expect(flags.commands.set("a", 2)).rejects.toThrow(/\[history-mismatch\] .*connect again/);
+});
+
 test("a client that reaches nobody names each address, and one with a wrong address says so", async () => {
   const [port] = await freePorts(1);
   const address = `127.0.0.1:${port}`;

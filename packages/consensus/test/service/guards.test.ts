@@ -1,15 +1,18 @@
 import { dial, type LinkOptions } from "@tutti/link";
 import { createPrng, parseAddress } from "@tutti/stdx";
-import { createAuthority, scaled } from "@tutti/testkit";
+import { createAuthority, scaled, scratchFolder } from "@tutti/testkit";
 import { expect, onTestFinished, test } from "vitest";
 import { linkOptionsOf, operatorNode } from "../../src/node/tcp-options.ts";
+import type { PortLimits } from "../../src/service/client-link.ts";
+import { openMember } from "../../src/service/open-member.ts";
 import { encodeCall } from "../../src/typed/call-format.ts";
 import { ClientRecords } from "../../src/typed/client-records.ts";
 import { clientIdentity, decodeFrame, encodeFrame, type Frame } from "../../src/wire/client-frames.ts";
-import { clientSecret, connect, type Member, secret, startOne } from "./service.ts";
+import { flagsMachine } from "./flags-machine.ts";
+import { clientSecret, connect, type Member, secret, startOne, take } from "./service.ts";
 
 const patience = { silenceMs: 60_000, helloTimeoutMs: 60_000 };
-const dialTo = (member: Member, options: LinkOptions) =>
+const dialTo = (member: Pick<Member, "address">, options: LinkOptions) =>
   dial(parseAddress(member.address)!, { ...options, ...patience });
 
 /** Sends frames as a client, and then a query. Resolves with the responses up to its answer, or with "ended". */
@@ -103,6 +106,48 @@ test("a member accepts no more clients than clientsMax", async () => {
   await expect.poll(() => connect(member.address, { timeoutMs: 200 }).catch(String)).toContain("limit of 1 clients");
   await first.close();
   expect(await (await connect(member.address)).queries.count()).toBe(0);
+});
+
+async function startWithLimits(portLimits: Partial<PortLimits>) {
+  const options = { machine: flagsMachine as never, dataDir: scratchFolder(), segmentBytes: 65_536, silenceMs: 60_000 };
+  const member = await openMember(options, { portLimits });
+  onTestFinished(() => member.close());
+  const metricOf = (name: string) => Number(member.readMetrics().split(`\ntutti_replica_${name} `)[1]?.split("\n")[0]);
+  return { address: member.address, metricOf };
+}
+
+test("a reader beyond the limit of its member fails, and the readers of a closed client do not count", async () => {
+  const { address, metricOf } = await startWithLimits({ allReadersMax: 2 });
+  const [first, second] = [await connect(address), await connect(address)];
+  const waiting = [first, first].map((client) => client.changes().next());
+  await expect.poll(() => metricOf('client_requests_total{kind="changes"}')).toBe(2);
+  await expect(second.changes().next()).rejects.toThrow("[overloaded] the member has its limit of 2 readers");
+  await Promise.all([first.close(), ...waiting]);
+  await expect.poll(() => metricOf("client_connections")).toBe(1);
+  const reading = [second, second].map((client) => take(client.changes(), 1));
+  await second.commands.set("a", 1);
+  expect(await Promise.all(reading)).toMatchObject([[{ result: 1 }], [{ result: 1 }]]);
+});
+
+test("calls that an overloaded member turns away are applied later, once and in order", async () => {
+  const { address, metricOf } = await startWithLimits({ openBytesMax: 10_000 });
+  const flags = await connect(address);
+  const calls = Array.from({ length: 100 }, (_, index) => flags.commands.set("a", index));
+  expect(await Promise.all(calls)).toEqual(calls.map((_, index) => index + 1));
+  expect(metricOf('client_requests_total{kind="command"}')).toBeGreaterThan(100);
+});
+
+test("a member ends the connection of a client that does not read its results, and serves the others", async () => {
+  const { address, metricOf } = await startWithLimits({ heldBytesMax: 1_000_000 });
+  const flags = await connect(address);
+  await flags.queries.count();
+  const link = await dialTo({ address }, { identity: clientIdentity("1".repeat(16)) });
+  onTestFinished(() => link.destroy());
+  link.send(encodeFrame({ kind: "stale", id: 1, body: encodeCall("repeat", [20_000_000]) }));
+  await expect
+    .poll(() => [metricOf('client_requests_total{kind="stale"}'), metricOf("client_connections")])
+    .toEqual([1, 1]);
+  expect(await flags.commands.set("a", 1)).toBe(1);
 });
 
 test.each([
