@@ -123,7 +123,7 @@ export class PartitionHolder {
     else {
       keepMark(keepUntilRelease(lease));
       const serve = (): unknown => runUnderLease(lease, () => run(this.#partition, held, leaving));
-      if (await this.#serve(serve, leaving)) hasFailed = true;
+      if (await this.#serve(serve, leaving, lease.signal)) hasFailed = true;
     }
     // The signals abort before another member can get the partition.
     giveBack();
@@ -133,7 +133,7 @@ export class PartitionHolder {
   }
 
   /** Waits for `run` until it ends, or exceeds `drainMs`. Returns true if it has ended before `leaving` aborted. */
-  async #serve(run: () => unknown, leaving: AbortSignal): Promise<boolean> {
+  async #serve(run: () => unknown, leaving: AbortSignal, lost: AbortSignal): Promise<boolean> {
     const { drainMs, onError, onStuck } = this.#member;
     const path = this.#path;
     const report = (error: unknown): void => onError(error, this.#partition);
@@ -144,7 +144,9 @@ export class PartitionHolder {
         const remedy = "make it wait until its signal `leaving` aborts";
         report(new CoordError("invalid-options", `${path}: run has returned early; ${remedy}`, { path }));
       } catch (thrown) {
-        if (!isAbortOf(leaving, thrown)) report(thrown);
+        // The abort of a lost lease may have ended a save.
+        if (isAbortOf(lost, thrown)) report(lost.reason);
+        else if (!isAbortOf(leaving, thrown)) report(thrown);
       }
       return leaving.aborted ? "left" : "failed";
     };

@@ -32,7 +32,10 @@ export interface PartitionsOptions extends ClaimOptions {
    * reported with `timeout`. Only other members can own the partition until `run` has returned.
    */
   readonly drainMs?: number;
-  /** Called when `run` has failed, has returned early or has exceeded `drainMs`. Default: a warning. */
+  /**
+   * Called when `run` has failed, has returned early or has exceeded `drainMs`. A `run` that only throws the abort of
+   * `leaving` has not failed, unless its lease is lost. Default: a warning.
+   */
   readonly onError?: (error: unknown, partition: string) => void;
 }
 

@@ -131,6 +131,23 @@ test("a failed save causes a warning, but the abort of a wait does not", async (
   ]);
 });
 
+test("a save that the loss of its lease aborts causes a warning", async () => {
+  const { session, other, settle } = await openScriptedWorld();
+  const member = await joinPartitions(session, "/p", {
+    id: "ann",
+    partitions: ["a"],
+    async run(_, { check, signal }, leaving) {
+      await once(leaving, "abort");
+      await session.transaction().guard(check).create("/saved").commit({ signal });
+    },
+  });
+  await settle();
+  expect(await collectWarnings(() => other.delete(member.owned().get("a")!.path).then(settle))).toEqual([
+    expect.stringMatching(/the partition a: .*its node was deleted/),
+  ]);
+  await member.close();
+});
+
 test("routes follow a handover without a request for a lookup, and wait while there is no owner", async () => {
   const { session, other, link, settle, stateOf } = await openScriptedWorld();
   const routes = await watchPartitions(session, "/p");
