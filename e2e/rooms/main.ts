@@ -2,10 +2,7 @@
 //   --changes N   joins, leaves and restarts; default 50
 //   --faults N    kills and pauses of instances that save each message; default 10
 import assert from "node:assert/strict";
-import { type ChildProcess, spawn } from "node:child_process";
-import { once } from "node:events";
 import path from "node:path";
-import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { createPrng } from "../../packages/stdx/src/index.ts";
@@ -13,6 +10,7 @@ import { connect, type Session, text } from "../../packages/coord/src/index.ts";
 import { watchPartitions } from "../../packages/coord/src/recipes/index.ts";
 import { startServer } from "../../packages/coord/src/server/index.ts";
 import { createTally } from "../../packages/testkit/src/index.ts";
+import { type Instance, pauseInstance, startInstance, stopInstance } from "./processes.ts";
 
 const { values } = parseArgs({
   options: { changes: { type: "string", default: "50" }, faults: { type: "string", default: "10" } },
@@ -21,11 +19,6 @@ const program = path.join(import.meta.dirname, "../../examples/rooms/src/instanc
 const prng = createPrng(Number(process.env["SEED"] ?? 1));
 /** Outlasts the session of an instance. */
 const pauseMs = 9000;
-
-interface Instance {
-  readonly child: ChildProcess;
-  readonly address: string;
-}
 
 /** The instances of one service, and the clients that post to them. */
 class Service {
@@ -41,10 +34,7 @@ class Service {
   }
 
   async start(id: string = `instance-${(this.#startCount += 1)}`): Promise<void> {
-    const args = ["--conditions=@tutti/source", program, id, ...this.#args];
-    const child = spawn(process.execPath, args, { stdio: ["ignore", "pipe", "inherit"] });
-    const [address] = (await once(createInterface(child.stdout), "line")) as [string];
-    this.instances.push({ child, address });
+    this.instances.push(await startInstance(program, [id, ...this.#args]));
   }
 
   /** Takes a random instance from the clients. */
@@ -52,11 +42,8 @@ class Service {
     return this.instances.splice(prng.nextBelow(this.instances.length), 1)[0]!;
   }
 
-  async stop(signal: NodeJS.Signals): Promise<void> {
-    const { child } = this.take();
-    child.kill(signal);
-    const [code] = (await once(child, "exit")) as [number | null];
-    assert.equal(code, signal === "SIGTERM" ? 0 : null);
+  stop(signal: NodeJS.Signals): Promise<void> {
+    return stopInstance(this.take(), signal);
   }
 
   async post(): Promise<void> {
@@ -87,10 +74,7 @@ async function killOrPause(service: Service): Promise<void> {
   if (prng.nextBelow(2) === 0) await service.stop("SIGKILL").then(() => service.start());
   else {
     const paused = service.take();
-    paused.child.kill("SIGSTOP");
-    await sleep(pauseMs);
-    // Its sockets have requests from before the pause, which it handles as the old owner.
-    paused.child.kill("SIGCONT");
+    await pauseInstance(paused, pauseMs);
     service.instances.push(paused);
   }
   await sleep(2000);

@@ -12,6 +12,15 @@ export const stressSuites: readonly Suite[] = [
   },
   {
     kind: "stress",
+    name: "together",
+    about:
+      "shards, actors, streams, a replicated service and the page together, under expiries and deploys, and their memory",
+    program: "e2e/together/main.ts",
+    nightly: "",
+    short: "--deploys 1 --minutes 3",
+  },
+  {
+    kind: "stress",
     name: "shop",
     about: "the shop example under load, while an operator kills, pauses and replaces instances, and fills their disks",
     program: "e2e/shop/stress-shop.ts",
