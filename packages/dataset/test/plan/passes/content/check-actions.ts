@@ -64,7 +64,7 @@ const steps: Readonly<Record<string, Step>> = {
   "ties of the mode": ofGroups("mode(c)"),
   "ties of extremes in a window": column("c", "max_by(c, b % 2) over (partition by a)"),
   "ties of the mode in a window": column("c", "mode(c) over (partition by a order by b)"),
-  "a list in a window": column("c", "element_at(collect_list(c) over (partition by b), -1)"),
+  "a list in a window": column("c", "try_element_at(collect_list(c) over (partition by b), -1)"),
   "a loop of steps": (frame) =>
     ["a", "b", "c", "c", "b", "a", "a", "c"].reduce(
       (all, name, at) => all.withColumn(name, expr(`int(${at === 5 ? "b" : name} % 4000 + 1)`)),
