@@ -81,8 +81,6 @@ test("a task of take returns no surplus rows", async () => {
 });
 
 test.each<[string, Program]>([
-  ["top", (rdd) => rdd.top(3, (n) => n % 7)],
-  ["takeOrdered", (rdd) => rdd.takeOrdered(3, (n) => n % 7)],
   ["takeSample", (rdd) => rdd.takeSample(3, 5)],
   ["treeReduce", (rdd) => rdd.treeReduce(add)],
   ["treeAggregate", (rdd) => rdd.treeAggregate(1, { add, merge: add })],
@@ -96,6 +94,15 @@ test.each<[string, Program]>([
   expect(branches).not.toEqual(args.branches);
   for (const blocks of [[], blocksOf(3, 10, Number)])
     expect(await runTask({ ...stage, args: { ...args, branches } }, blocks)).toEqual(await runTask(stage, blocks));
+});
+
+test.each<[string, Program, number[]]>([
+  ["top", (rdd) => rdd.top(3, (n) => n % 7), [6, 13, 20]],
+  ["takeOrdered", (rdd) => rdd.takeOrdered(3, (n) => n % 7), [0, 7, 14]],
+])("a task of %s returns only the first of its extreme rows", async (_, program, expected) => {
+  const stage = (await jobOf(program)).stages[0]!;
+  expect((await runTask(stage, [])).rows).toEqual([]);
+  expect((await runTask(stage, blocksOf(3, 10, Number))).rows).toEqual(expected);
 });
 
 test("a task of a job that has ended stops between two calls of mapBatches", async () => {
