@@ -99,7 +99,7 @@ const poolNames: OptionNames<PoolOptions> = { ...executorNames, queuedMax: kinds
 export function createPool(options: PoolOptions = {}): Pool {
   checkArguments("createPool", arguments, 1);
   checkOptions("createPool", options, poolNames, poolRules("threads"));
-  const { threads, queuedMax, idleMs, ...others } = options ?? {};
+  const { threads, queuedMax: _, idleMs, ...others } = options ?? {};
   const times = new CallTimes();
   if (threads === 0) return poolOf(openInProcessParts(others, times), times, options);
   const sized = threads === undefined ? others : { ...others, threadsMax: threads };
