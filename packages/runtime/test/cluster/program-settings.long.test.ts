@@ -57,6 +57,15 @@ test("the settings that one program gives a package do not reach another program
   ]);
 });
 
+test("the settings of a package do not reach a program that imports it only within its function", async () => {
+  const runOther = 'JSON.parse(execFileSync(process.execPath, [...process.execArgv, "other.js", process.argv[2]]))';
+  const result = await runOnCluster({
+    "main.js": programOf("money.set(5);", `[await read(), ${runOther}]`),
+    "other.js": programOf("", 'await driver.submit(async () => (await import("money")).money.digits)'),
+  });
+  expect(result).toEqual([[5, 5], 1]);
+});
+
 test("a worker closes the connection in a lazy variable after its program has ended", async () => {
   let closedCount = 0;
   const server = createServer((socket) => socket.resume().on("close", () => (closedCount += 1)));

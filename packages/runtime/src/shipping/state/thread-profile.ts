@@ -18,6 +18,9 @@ export interface ThreadProfile extends ThreadState {
 /** By package, a hash of the code with which a program configures it. "": the program does not configure it. */
 export type SettingHashes = Readonly<Record<string, string>>;
 
+/** The entry of {@link SettingHashes} that identifies the program. No package has this name. */
+export const programKey = ".";
+
 export const plainProfile: ThreadProfile = { setup: [], env: {} };
 
 const plainLoading: ThreadProfile["loading"] = { flags: [], env: {} };

@@ -1,5 +1,6 @@
 import { timerMsMax } from "@tutti/stdx";
 import { RuntimeError } from "../../runtime-error.ts";
+import { MadeSettings } from "./made-settings.ts";
 import { checkThreadsStart, startThread, type Thread, type ThreadOptions } from "./thread.ts";
 import { fitsProfile, type ThreadProfile } from "../../shipping/state/thread-profile.ts";
 
@@ -37,8 +38,8 @@ export class ThreadPool {
   readonly #options: ThreadPoolOptions;
   /** All threads, each with the hashes of the projects that it has loaded. */
   readonly #all: Map<Thread, Set<string>> = new Map();
-  /** By package, the hash of the settings that work has made on a thread. */
-  readonly #settings: WeakMap<Thread, Map<string, string>> = new WeakMap();
+  /** Only threads of workers have an entry. */
+  readonly #settings: WeakMap<Thread, MadeSettings> = new WeakMap();
   readonly #idle: Thread[] = [];
   readonly #idleSinceMs: WeakMap<Thread, number> = new WeakMap();
   readonly #waiting: Waiter[] = [];
@@ -162,8 +163,10 @@ export class ThreadPool {
       try {
         const thread = this.#takeIdle(profile, slot) ?? this.#startInstead(profile);
         if (profile.project !== undefined) this.#all.get(thread)?.add(profile.project);
-        for (const [name, hash] of Object.entries(profile.settings ?? {}))
-          if (hash !== "") this.#settings.get(thread)?.set(name, hash);
+        if (profile.settings !== undefined) {
+          if (!this.#settings.has(thread)) this.#settings.set(thread, new MadeSettings());
+          this.#settings.get(thread)?.add(profile.settings);
+        }
         resolve(thread);
       } catch (thrown) {
         reject(thrown);
@@ -190,11 +193,9 @@ export class ThreadPool {
     return position < 0 ? undefined : idle.splice(position, 1)[0];
   }
 
-  /** False if the thread has another profile, or if another program has configured a package of the work there. */
+  /** False if the thread has another profile, or if another program has configured a package there. */
   #canRun(thread: Thread, profile: ThreadProfile): boolean {
-    if (!fitsProfile(thread.profile, profile)) return false;
-    const made = this.#settings.get(thread);
-    return Object.entries(profile.settings ?? {}).every(([name, hash]) => (made?.get(name) ?? hash) === hash);
+    return fitsProfile(thread.profile, profile) && this.#settings.get(thread)?.allows(profile.settings) !== false;
   }
 
   /** Starts a thread. If the pool has no room, it ends its oldest idle thread that is not full. */
@@ -216,7 +217,6 @@ export class ThreadPool {
     };
     const thread = startThread({ ...this.#options, profile, onEnd });
     this.#all.set(thread, new Set());
-    this.#settings.set(thread, new Map());
     return thread;
   }
 
