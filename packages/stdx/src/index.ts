@@ -7,7 +7,6 @@ export {
   type HostPort,
 } from "./address.ts";
 export { alignColumns } from "./align-columns.ts";
-export { callSiteOutside, foldersOfPackage, labelAt } from "./call-site.ts";
 export { assert, InvariantError } from "./assert.ts";
 export { BuilderStep } from "./builder-step.ts";
 export { builtInClassNamed, builtInClassOf, hasBuiltInClasses, remedyForBuiltIn } from "./built-in-classes.ts";

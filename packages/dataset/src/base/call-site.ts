@@ -1,4 +1,4 @@
-import { callSiteOutside, foldersOfPackage } from "@tutti/stdx";
+import { callSiteOutside, foldersOfPackage } from "@tutti/stdx/call-site";
 
 const inside: readonly string[] = foldersOfPackage("dataset", import.meta.url);
 

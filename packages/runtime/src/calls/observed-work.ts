@@ -1,4 +1,5 @@
-import { callSiteOutside, foldersOfPackage, labelAt, whenUnreachable } from "@tutti/stdx";
+import { whenUnreachable } from "@tutti/stdx";
+import { callSiteOutside, foldersOfPackage, labelAt } from "@tutti/stdx/call-site";
 import type { EventEmitter } from "eventemitter3";
 import type { JobEvents, WorkCounts } from "../core/job-events.ts";
 import { describeFailure } from "../jobs/job-errors.ts";

@@ -1,5 +1,5 @@
 import { AsyncLocalStorage } from "node:async_hooks";
-import { labelAt } from "@tutti/stdx";
+import { labelAt } from "@tutti/stdx/call-site";
 import { checkArguments } from "../call-checks.ts";
 import { callSite } from "../call-site.ts";
 import { checkFunction } from "../check-argument.ts";
