@@ -159,7 +159,7 @@ export class DuckDbEngine implements FrameEngine {
     throwIfAborted(run.scope.signal);
     if (whole.kind === "local" && run.local.get(whole.attachment.id)?.rowCount === 0) return;
     // A small result is computed whole before its first row, and so is that of `collect` after a guess.
-    const isWhole = run.keepsAllRows === true || rowsMaxIn(whole, run) < streamedRowsMin;
+    const isWhole = run.keepsAllRows === true || run.isAnalyzed === true || rowsMaxIn(whole, run) < streamedRowsMin;
     const guesses = guessesFor(whole, isWhole || failsEarly(whole));
     const mayEndEarly = guesses.includes("firstRows") && endsAtLimit(whole) && rowsMaxOf(whole) < streamedRowsMin;
     const first = new Attempt(guesses, mayEndEarly ? { countMin: rowsMaxOf(whole) } : undefined);
@@ -172,10 +172,14 @@ export class DuckDbEngine implements FrameEngine {
   async *#batches(inputs: QueryInputs, run: PlanRun["run"]): AsyncGenerator<ColumnBatch> {
     const { plan, closeRowTables } = await inputs.open(run.attempt);
     const planRun = { plan, run, inputs, host: this.#host, stages: this.#stages };
+    let droppedCount = 0;
     for await (const batch of run.attempt.firstRows ? await rowsFromStart(planRun) : planBatches(planRun)) {
       await closeRowTables();
-      yield batch;
+      // A profile delivers nothing before its end, so it can make the guesses of `collect` without keeping the rows.
+      if (run.isAnalyzed === true) droppedCount += batch.rowCount;
+      else yield batch;
     }
+    if (run.isAnalyzed === true) yield { rowCount: droppedCount, columns: [] };
   }
 
   keep(whole: ResolvedPlan, id: string, run: QueryRun): Promise<number> {

@@ -71,7 +71,7 @@ export interface QueryRun {
   readonly keptRowCount?: (attachment: string) => number | undefined;
   /** Rows from JavaScript that the plan reads, by the ids of their attachments. */
   readonly local: ReadonlyMap<string, LocalRows>;
-  /** True if the query runs only for its profile. */
+  /** True if the query runs only for its profile. Its batches then need no columns. */
   readonly isAnalyzed?: boolean;
   /** True if the rows of the result need a defined order. */
   readonly isOrdered?: boolean | undefined;
