@@ -19,10 +19,14 @@ export interface Manifest {
   readonly libc?: string | readonly string[];
 }
 
+/** Each call with a new function asks about the same file several times. */
+let lastParsed: { readonly url: string; readonly file: string } | undefined;
+
 /** Returns the path of a `file:` URL or of an absolute path. undefined: it is neither. */
 export function fileOf(url: string): string | undefined {
-  if (url.startsWith("file:")) return fileURLToPath(url);
-  return path.isAbsolute(url) ? url : undefined;
+  if (!url.startsWith("file:")) return path.isAbsolute(url) ? url : undefined;
+  if (lastParsed?.url !== url) lastParsed = { url, file: fileURLToPath(url) };
+  return lastParsed.file;
 }
 
 /** Like {@link fileOf}, for files of the user only. */
@@ -32,7 +36,7 @@ export function projectFileOf(url: string): string | undefined {
 }
 
 export function isInstalled(file: string): boolean {
-  return file.split(path.sep).includes("node_modules");
+  return `${path.sep}${file}${path.sep}`.includes(`${path.sep}node_modules${path.sep}`);
 }
 
 const ownFolders = new Map<string, boolean>();
