@@ -1,4 +1,4 @@
-import type { DuckDBConnection, DuckDBMaterializedResult } from "@duckdb/node-api";
+import { JSDuckDBValueConverter, type DuckDBConnection, type DuckDBMaterializedResult } from "@duckdb/node-api";
 import { runNative, runNativeSync } from "@tutti/runtime/internal";
 import { throwIfAborted } from "../../base/aborted.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
@@ -104,7 +104,7 @@ export class EngineConnection {
 
   /** Returns all rows of a small result. */
   rows(sql: string, kind: CallKind = kindOf(sql)): Promise<readonly (readonly unknown[])[]> {
-    return this.#statement(sql, kind, (text) => this.#runWhole(text, (result) => result.getRowsJS()));
+    return this.#statement(sql, kind, (text) => this.#runWhole(text, rowsOf));
   }
 
   /**
@@ -116,7 +116,7 @@ export class EngineConnection {
     return this.#statement(`COPY (${query}) TO ${sqlText(target)} (${options})`, "restartable", async (text) => {
       if (isRestart) await localFiles.remove(target);
       isRestart = true;
-      return await this.#runWhole(text, (result) => result.getRowsJS());
+      return await this.#runWhole(text, rowsOf);
     });
   }
 
@@ -300,4 +300,11 @@ function progressOf(native: DuckDBConnection): QueryProgress | undefined {
   // The engine reports a negative percentage if it does not know the progress.
   if (percentage < 0) return undefined;
   return { share: Math.min(1, percentage / 100), rowsDone: Number(rowsDone), rowsTotal: Number(rowsTotal) };
+}
+
+/** Most of these results have only primitive values, which need none of the library's converters to be compiled. */
+function rowsOf(result: DuckDBMaterializedResult): Promise<readonly (readonly unknown[])[]> {
+  return result.convertRows<unknown>((value, type) =>
+    typeof value === "object" && value !== null ? JSDuckDBValueConverter(value, type, JSDuckDBValueConverter) : value,
+  );
 }

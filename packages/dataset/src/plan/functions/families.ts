@@ -58,7 +58,7 @@ export const families: readonly Family[] = [
   () => vectorFunctions,
 ];
 
-/** A search for a name tries these families first. */
+/** A search for a name tries these families first. They are small, or most programs use them. */
 export const commonFamilies: readonly Family[] = [
   () => predicates,
   () => basicFunctions,
@@ -66,6 +66,8 @@ export const commonFamilies: readonly Family[] = [
   () => arithmeticFunctions,
   () => structFunctions,
   () => windowFunctions,
+  () => userCalls,
+  () => generators,
 ];
 
 /** Returns an entry for each name of a family. */
