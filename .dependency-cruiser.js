@@ -140,7 +140,7 @@ export default {
           "^packages/spark-wire/",
           "^packages/[^/]+/src/(server|recipes|testing|sim|check|cluster|tables|files|sockets)/index\\.ts$",
           "^packages/link/src/(short-wait|owned-directory)\\.ts$",
-          "^packages/stdx/src/(wait-at-most|send-http)\\.ts$",
+          "^packages/stdx/src/(wait-at-most|send-http|call-site)\\.ts$",
         ],
       },
     },
