@@ -93,7 +93,7 @@ export function fileFormOf(schema: Schema, target: SaveTarget): FileForm {
     const sql = `CAST(c${index} AS ${sqlType(field.type)})`;
     if (partitionBy.includes(field.name)) return `${partitionValue(field, index)} AS ${sqlName(field.name)}`;
     if (format === "parquet")
-      return `${optional(inMilliseconds(sql, field.type, field.name))} AS ${sqlName(field.name)}`;
+      return `${optional(`c${index}`, inMilliseconds(sql, field.type, field.name))} AS ${sqlName(field.name)}`;
     if (isPeerFormat(format))
       return `${format === "excel" ? cellText(sql, field.type) : `CAST(${sql} AS ${sqlType(parquetType(field.type))})`} AS tutti_c${index}`;
     if (format === "json") return `${encodeJsonColumn(sql, field.type)} AS ${sqlName(field.name)}`;
@@ -184,8 +184,8 @@ function cellText(sql: string, type: DataType): string {
  * Hides from the engine that a column has no NULL. It would declare the column as required, so that the files of one
  * output could differ in their schema.
  */
-function optional(sql: string): string {
-  return `CASE WHEN ${sql} IS NOT NULL THEN ${sql} END`;
+function optional(column: string, value: string): string {
+  return `CASE WHEN ${column} IS NOT NULL THEN ${value} END`;
 }
 
 /** Readers go by the name of a file, so that of a single file decides if no option does. */
