@@ -1,7 +1,7 @@
 import type { AsyncResource } from "node:async_hooks";
 import { startDeadline } from "@tutti/stdx";
 import { RuntimeError } from "../runtime-error.ts";
-import { afterMicrotasks } from "./after-microtasks.ts";
+import { afterMicrotasks } from "../after-microtasks.ts";
 import type { CallArguments } from "./call-arguments.ts";
 import type { CallEnd, LateCalls } from "./call-loop.ts";
 import { isThenable } from "./call-notes.ts";

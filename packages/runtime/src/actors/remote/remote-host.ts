@@ -1,6 +1,6 @@
 import { clearInterval, setInterval } from "node:timers";
 import { ChurningMap } from "@tutti/stdx";
-import { afterMicrotasks } from "../../calls/after-microtasks.ts";
+import { afterMicrotasks } from "../../after-microtasks.ts";
 import type { TakenArguments } from "../../calls/call-arguments.ts";
 import { batchLateMs } from "../../calls/call-notes.ts";
 import { unpackResult } from "../../calls/returned-errors.ts";

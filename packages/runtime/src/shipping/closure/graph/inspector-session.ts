@@ -1,5 +1,6 @@
 import type { Session } from "node:inspector";
 import { createContext } from "node:vm";
+import { afterMicrotasks } from "../../../after-microtasks.ts";
 import type { AnyFunction } from "../../../core/job.ts";
 import { unlessFailing } from "../../project/project-paths.ts";
 
@@ -67,6 +68,9 @@ interface Globals {
 }
 
 const handles = "tutti-closure";
+
+/** A release is a request of its own, so several subjects share one. */
+const heldCountMax = 8;
 
 /**
  * The functions that were inspected, with the variables that they had then.
@@ -200,6 +204,8 @@ export class FunctionInspector {
   #scripts: readonly LoadedScript[] = [];
   /** Texts that were read, by the id of their script. Bounded by the modules of the program. */
   readonly #sources = new Map<string, string>();
+  /** The number of subjects whose handles are not released yet. */
+  #heldCount = 0;
 
   constructor(session: Session, globals: Globals, contextId: number) {
     this.#session = session;
@@ -247,8 +253,17 @@ export class FunctionInspector {
     } finally {
       this.#globals.exchange.subject = undefined;
       this.#globals.exchange.found = undefined;
-      this.#post("Runtime.releaseObjectGroup", { objectGroup: handles });
+      this.#heldCount += 1;
+      if (this.#heldCount === heldCountMax) this.#releaseHandles();
+      else if (this.#heldCount === 1) afterMicrotasks(() => this.#releaseHandles());
     }
+  }
+
+  /** Handles keep the variables of their functions alive, so none outlasts its turn of the event loop. */
+  #releaseHandles(): void {
+    if (this.#heldCount === 0) return;
+    this.#heldCount = 0;
+    this.#post("Runtime.releaseObjectGroup", { objectGroup: handles });
   }
 
   /**
