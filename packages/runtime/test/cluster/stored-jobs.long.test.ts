@@ -165,7 +165,7 @@ test("white space around a secret counts neither for links nor for stored jobs",
   const [text, nextText] = ["a".repeat(32), "b".repeat(32)];
   {
     await using _master = await service.master({ secret: Buffer.from(`${text}\n`) });
-    await using driver = await service.driver({ secret: Buffer.from(text), masterWaitMs: 3_000 });
+    await using driver = await service.driver({ secret: Buffer.from(text) });
     await driver.startDetached(jobOf("payroll"));
   }
   const rotation = { secret: Buffer.from(nextText), previousSecret: Buffer.from(` ${text}\r\n`) };
